@@ -10,6 +10,7 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
+import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.stream.WatchRequest;
 import io.takhin.common.error.AdminError;
@@ -19,8 +20,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** {@code wait}. */
 public final class WaitCommand implements Command {
@@ -105,7 +104,7 @@ public final class WaitCommand implements Command {
                 watch(client, condition.getValue(), Duration.ofNanos(leftNs), progress);
             }
             if (!progress.holds) {
-                pause(Math.min(leftNs, RETRY_AFTER.toNanos()));
+                Pause.of(Duration.ofNanos(Math.min(leftNs, RETRY_AFTER.toNanos())));
             }
         }
         long waitedMs = (clock.getAsLong() - startNs) / NS_PER_MS;
@@ -141,13 +140,6 @@ public final class WaitCommand implements Command {
             case UNREACHABLE, NO_LEADER, OVERLOADED, DEADLINE, NOT_FOUND, INTERNAL, STORAGE -> true;
             case USAGE, CONFLICT, REFUSED, UNAUTHENTICATED, UNAUTHORIZED, CONDITION_FALSE, PARTIAL, BAD_DATA -> false;
         };
-    }
-
-    private static void pause(long ns) throws InterruptedException {
-        boolean released = new CountDownLatch(1).await(ns, TimeUnit.NANOSECONDS);
-        if (released) {
-            throw new IllegalStateException("nothing counts this latch down");
-        }
     }
 
     private static TakhinException tooLate(String condition, Invocation invocation, String observed) {

@@ -7,16 +7,16 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.output.TerminalWidth;
 import io.takhin.cli.output.Text;
+import io.takhin.common.Pause;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Adds {@code --watch} to a command that prints a state: repeats it until it is interrupted. On a terminal each output
@@ -67,7 +67,7 @@ final class WatchableCommand implements Command {
             if (!problem.isEmpty()) {
                 invocation.note(problem);
             }
-            pause();
+            Pause.of(Duration.ofSeconds(INTERVAL_S));
             if (spaced) {
                 invocation.console().out().write('\n');
             }
@@ -84,7 +84,7 @@ final class WatchableCommand implements Command {
             while (true) {
                 var size = TerminalWidth.size();
                 write(invocation, picture(invocation, shown.toString(StandardCharsets.UTF_8), problem, size.rows()));
-                pause();
+                Pause.of(Duration.ofSeconds(INTERVAL_S));
                 var next = new ByteArrayOutputStream();
                 problem = take(resized(invocation, next, TerminalWidth.size()), true);
                 shown = next.size() > 0 ? next : shown;
@@ -153,11 +153,5 @@ final class WatchableCommand implements Command {
         var out = invocation.console().out();
         out.write(text.getBytes(StandardCharsets.UTF_8));
         out.flush();
-    }
-
-    private static void pause() throws InterruptedException {
-        if (new CountDownLatch(1).await(INTERVAL_S, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("nothing counts this latch down");
-        }
     }
 }

@@ -12,6 +12,7 @@ import io.takhin.cli.output.Glyphs;
 import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.probe.NodeClients;
 import io.takhin.cli.terminal.TerminalLease;
+import io.takhin.common.Pause;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -86,7 +87,7 @@ public final class TopCommand implements Command {
         try (var nodes = new NodeClients(clients, invocation.globals())) {
             var first = ClusterReading.take(nodes, timeout);
             if (once) {
-                pause(invocation.get(INTERVAL));
+                Pause.of(invocation.get(INTERVAL));
                 var view = Readings.between(first, ClusterReading.take(nodes, timeout));
                 invocation.print(TopText.view(settings), view);
             } else {
@@ -138,12 +139,6 @@ public final class TopCommand implements Command {
     private static void awaitLeft(CountDownLatch left) throws InterruptedException {
         if (!left.await(LEAVE_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new IllegalStateException("the view did not restore the terminal within " + LEAVE_TIME);
-        }
-    }
-
-    private static void pause(Duration time) throws InterruptedException {
-        if (new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new IllegalStateException("nothing counts this latch down");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.app;
 
+import io.takhin.common.Pause;
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.config.Configuration;
@@ -10,9 +11,8 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,7 +116,7 @@ public final class Serve {
     /** Waits for the end of the process after a signal: a caller that ends it first would interrupt the shutdown. */
     private static void awaitExit() {
         try {
-            var _ = new CountDownLatch(1).await(EXIT_TIMEOUT_S, TimeUnit.SECONDS);
+            Pause.of(Duration.ofSeconds(EXIT_TIMEOUT_S));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package io.takhin.cli.record.consume;
 
+import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.ConsumeStream;
 import io.takhin.common.admin.stream.ConsumeMessage.Range;
@@ -10,7 +11,6 @@ import io.takhin.common.error.TakhinException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -121,7 +121,7 @@ final class LastingStream implements AutoCloseable {
             throw lost;
         }
         while (true) {
-            pause(backoffMs);
+            Pause.of(Duration.ofMillis(backoffMs));
             backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS);
             try {
                 long timeoutNs = Math.min(endNs - System.nanoTime(), leftNs.getAsLong());
@@ -142,13 +142,6 @@ final class LastingStream implements AutoCloseable {
                     throw TakhinException.of(ErrorCode.DEADLINE, "the command's time is over");
                 }
             }
-        }
-    }
-
-    private static void pause(long ms) throws InterruptedException {
-        boolean released = new CountDownLatch(1).await(ms, TimeUnit.MILLISECONDS);
-        if (released) {
-            throw new IllegalStateException("nothing counts this latch down");
         }
     }
 

@@ -143,19 +143,6 @@ final class InFlight {
         }
     }
 
-    /** Waits for the whole timeout, regardless of events. */
-    void pause(long ns) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long leftNs = ns;
-            while (leftNs > 0) {
-                leftNs = changed.awaitNanos(leftNs);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Gives up all batches; their outcome remains unknown. */
     void abandon() {
         lock.lock();

@@ -1,5 +1,6 @@
 package io.takhin.cli.record.produce;
 
+import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.ProduceStream;
 import io.takhin.common.admin.stream.ProduceMessage;
@@ -148,7 +149,7 @@ final class TopicWriter implements AutoCloseable {
             if (leftNs <= backoffNs) {
                 throw unknown(cause.message());
             }
-            inFlight.pause(backoffNs);
+            Pause.of(Duration.ofNanos(backoffNs));
             backoffNs = Math.min(backoffNs * 2, BACKOFF_MAX_NS);
             try {
                 resend(open(opened.producerId(), sinceNs));

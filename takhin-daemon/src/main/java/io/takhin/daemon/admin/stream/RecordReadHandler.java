@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin.stream;
 
+import io.takhin.common.Pause;
 import io.takhin.common.admin.record.RecordRead;
 import io.takhin.common.admin.record.RecordRead.Position;
 import io.takhin.common.admin.stream.ConsumeMessage;
@@ -19,6 +20,7 @@ import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.security.Quotas;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -209,7 +211,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
             int ms = quotas.delayRead(call.caller(), (int) Math.min(readBytes, Integer.MAX_VALUE));
             // Leaves time to read, and to reply.
             long maxMs = call.left().toMillis() / 2;
-            var _ = new Semaphore(0).tryAcquire(Math.min(ms, maxMs), TimeUnit.MILLISECONDS);
+            Pause.of(Duration.ofMillis(Math.min(ms, maxMs)));
             return ms <= maxMs;
         }
     }
