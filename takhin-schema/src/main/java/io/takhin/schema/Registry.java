@@ -2,7 +2,6 @@ package io.takhin.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -97,8 +96,7 @@ final class Registry {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.UNREACHABLE, "schema registry " + address + ": " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.UNREACHABLE, "schema registry " + address + ": " + e.getMessage(), e);
         }
     }
 
@@ -117,9 +115,9 @@ final class Registry {
             case HttpURLConnection.HTTP_NOT_FOUND ->
                 throw TakhinException.of(ErrorCode.NOT_FOUND, what + " is not in the schema registry " + address);
             case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.UNAUTHENTICATED, "the schema registry " + address + " requires a login")
-                                .withHint("set TAKHIN_SCHEMA_REGISTRY_LOGIN to USER:PASSWORD"));
+                throw TakhinException.of(
+                                ErrorCode.UNAUTHENTICATED, "the schema registry " + address + " requires a login")
+                        .withHint("set TAKHIN_SCHEMA_REGISTRY_LOGIN to USER:PASSWORD");
             default -> throw new IOException("status " + status + " for " + what);
         }
     }

@@ -1,6 +1,5 @@
 package io.takhin.schema;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.schema.SchemaDecoder;
@@ -35,13 +34,12 @@ final class RegistryDecoder implements SchemaDecoder {
             throw e;
         } catch (IOException | RuntimeException | StackOverflowError e) {
             // The libraries report invalid data with many types of exceptions.
-            throw new TakhinException(
-                    AdminError.of(
-                                    ErrorCode.BAD_DATA,
-                                    "a record does not match its schema " + id + ": "
-                                            + Objects.requireNonNullElse(e.getMessage(), e.toString()))
-                            .withHint("read it without --decode"),
-                    e);
+            throw TakhinException.of(
+                            ErrorCode.BAD_DATA,
+                            "a record does not match its schema " + id + ": "
+                                    + Objects.requireNonNullElse(e.getMessage(), e.toString()),
+                            e)
+                    .withHint("read it without --decode");
         }
     }
 

@@ -8,7 +8,6 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.JsonSchema;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -45,9 +44,8 @@ public final class SchemaCommand implements Command {
         var name = String.join(" ", invocation.get(WORDS));
         var description = descriptions
                 .apply(name)
-                .orElseThrow(() ->
-                        new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "there is no command \"" + name + "\"")
-                                .withHint("see: takhin --help")));
+                .orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, "there is no command \"" + name + "\"")
+                        .withHint("see: takhin --help"));
         var out = invocation.console().out();
         if (name.equals("consume")) {
             out.write(recordSchema());

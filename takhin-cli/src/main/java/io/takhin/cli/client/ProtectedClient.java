@@ -10,7 +10,6 @@ import io.takhin.common.admin.client.WatchStream;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.admin.stream.WatchRequest;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.lang.reflect.RecordComponent;
@@ -82,9 +81,8 @@ final class ProtectedClient implements AdminClient {
         }
         var problem =
                 confirmed.map(name -> ", and --confirm-cluster names " + name).orElse("");
-        throw new TakhinException(
-                AdminError.of(ErrorCode.REFUSED, "context " + isProtected.get() + " is protected" + problem)
-                        .withHint("to change it, add --confirm-cluster " + isProtected.get()));
+        throw TakhinException.of(ErrorCode.REFUSED, "context " + isProtected.get() + " is protected" + problem)
+                .withHint("to change it, add --confirm-cluster " + isProtected.get());
     }
 
     /** Requests that support a dry run have this member. */

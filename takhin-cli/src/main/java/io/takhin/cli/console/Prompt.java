@@ -1,6 +1,5 @@
 package io.takhin.cli.console;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.ByteArrayOutputStream;
@@ -30,9 +29,9 @@ public final class Prompt {
      */
     public void confirm(String question) throws InterruptedException {
         if (!console.canAsk()) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, "not confirmed: " + question + " Standard input is not a terminal")
-                            .withHint("pass --yes to confirm"));
+            throw TakhinException.of(
+                            ErrorCode.REFUSED, "not confirmed: " + question + " Standard input is not a terminal")
+                    .withHint("pass --yes to confirm");
         }
         console.err().print(question + " [y/N] ");
         console.err().flush();
@@ -51,9 +50,8 @@ public final class Prompt {
      */
     public void confirmTyped(String question, String word, String instead) throws InterruptedException {
         if (!console.canAsk()) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, "not confirmed: standard input is not a terminal")
-                            .withHint("pass " + instead + " to confirm"));
+            throw TakhinException.of(ErrorCode.REFUSED, "not confirmed: standard input is not a terminal")
+                    .withHint("pass " + instead + " to confirm");
         }
         console.err().print(question + " ");
         console.err().flush();
@@ -75,8 +73,7 @@ public final class Prompt {
         try {
             return answer.get();
         } catch (ExecutionException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, "not confirmed: the answer can't be read"), e.getCause());
+            throw TakhinException.of(ErrorCode.REFUSED, "not confirmed: the answer can't be read", e.getCause());
         }
     }
 

@@ -11,7 +11,6 @@ import io.takhin.cli.command.Values;
 import io.takhin.cli.user.Context;
 import io.takhin.cli.user.Contexts;
 import io.takhin.common.admin.topic.Change;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -75,11 +74,11 @@ public final class ContextAddCommand implements Command {
             return Change.UNCHANGED;
         }
         if (!replace) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             "context " + context.name() + " exists and differs: "
                                     + known.get().bootstrap() + (known.get().isProtected() ? ", protected" : ""))
-                    .withHint("to replace it, add --replace"));
+                    .withHint("to replace it, add --replace");
         }
         return Change.CHANGED;
     }

@@ -6,7 +6,6 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.user.Context;
 import io.takhin.cli.user.ContextFile;
 import io.takhin.cli.user.Contexts;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 
@@ -25,8 +24,7 @@ final class ContextOptions {
     /** Returns the context of this name or fails with NOT_FOUND. */
     static Context find(Contexts contexts, String name) {
         return contexts.find(name)
-                .orElseThrow(() ->
-                        new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "there is no context \"" + name + "\"")
-                                .withHint("see: takhin context list")));
+                .orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, "there is no context \"" + name + "\"")
+                        .withHint("see: takhin context list"));
     }
 }

@@ -10,7 +10,6 @@ import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Block.Field;
 import io.takhin.cli.output.View;
 import io.takhin.cli.user.Context;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -52,8 +51,8 @@ public final class ContextShowCommand implements Command {
                 .map(name -> ContextOptions.find(contexts, name))
                 .or(() -> Optional.ofNullable(
                         invocation.globals().target().resolve().context()))
-                .orElseThrow(() -> new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "there is no current context")
-                        .withHint("see: takhin context list, takhin context use NAME")));
+                .orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, "there is no current context")
+                        .withHint("see: takhin context list, takhin context use NAME"));
         invocation.print(VIEW, ContextInfo.of(context, contexts));
     }
 }

@@ -11,7 +11,6 @@ import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.cli.probe.NodeClients;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -131,10 +130,8 @@ public final class DebugBundleCommand implements Command {
         } catch (FileAlreadyExistsException e) {
             throw exists(target);
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.STORAGE, "can't write " + target + ": " + FileErrors.reason(e))
-                            .withHint("name another file with --file"),
-                    e);
+            throw TakhinException.of(ErrorCode.STORAGE, "can't write " + target + ": " + FileErrors.reason(e), e)
+                    .withHint("name another file with --file");
         } finally {
             discard(partial);
         }
@@ -144,14 +141,13 @@ public final class DebugBundleCommand implements Command {
         try {
             Files.deleteIfExists(partial);
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.STORAGE, "can't delete " + partial + ": " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.STORAGE, "can't delete " + partial + ": " + FileErrors.reason(e), e);
         }
     }
 
     private static TakhinException exists(Path target) {
-        return new TakhinException(AdminError.of(ErrorCode.CONFLICT, target + " exists already")
-                .withHint("name another file with --file"));
+        return TakhinException.of(ErrorCode.CONFLICT, target + " exists already")
+                .withHint("name another file with --file");
     }
 
     private static List<Block> layout(BundleResult result) {

@@ -112,10 +112,8 @@ public final class Cli {
         if (!String.valueOf(e.getMessage()).contains("io/takhin/daemon/")) {
             throw e;
         }
-        return new TakhinException(
-                AdminError.of(ErrorCode.USAGE, "this command is not part of the client package")
-                        .withHint("install the complete package of takhin"),
-                e);
+        return TakhinException.of(ErrorCode.USAGE, "this command is not part of the client package", e)
+                .withHint("install the complete package of takhin");
     }
 
     private static TakhinException internal(RuntimeException e) {

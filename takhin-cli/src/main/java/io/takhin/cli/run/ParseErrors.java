@@ -1,7 +1,6 @@
 package io.takhin.cli.run;
 
 import io.takhin.cli.command.Catalogue;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.util.Collection;
@@ -155,7 +154,7 @@ final class ParseErrors {
 
     private static TakhinException failure(String problem, String helpLine, Optional<String> meant) {
         var hint = meant.map(name -> "did you mean " + name + "? ").orElse("") + "see: " + helpLine;
-        return new TakhinException(AdminError.of(ErrorCode.USAGE, problem).withHint(hint));
+        return TakhinException.of(ErrorCode.USAGE, problem).withHint(hint);
     }
 
     private static String nameOf(CommandLine.Model.ArgSpec spec) {

@@ -9,7 +9,6 @@ import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.SecurityStatus;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -50,8 +49,8 @@ public final class AuthorityCommand implements Command {
     public void run(Invocation invocation) throws IOException {
         var status = clients.call(invocation, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request());
         if (status.authority() == null || status.authorityHash() == null) {
-            throw new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "the cluster has no certificate authority")
-                    .withHint("create one with: takhin security close --until certificates"));
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "the cluster has no certificate authority")
+                    .withHint("create one with: takhin security close --until certificates");
         }
         invocation.print(VIEW, new Authority(status.authority(), status.authorityHash()));
     }

@@ -15,7 +15,6 @@ import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.PresentedAuthority;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserLogin;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -123,9 +122,9 @@ public final class LoginCommand implements Command {
 
     private static void requireLocal(Endpoint endpoint) throws IOException {
         if (!endpoint.isLocal() && !InetAddress.getByName(endpoint.host()).isLoopbackAddress()) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED, "without TLS the password would be sent unencrypted to " + endpoint)
-                    .withHint("set admin.tlsCertificateFile and admin.tlsKeyFile on the node"));
+                    .withHint("set admin.tlsCertificateFile and admin.tlsKeyFile on the node");
         }
     }
 }

@@ -5,7 +5,6 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.terminal.SecretPrompt;
 import io.takhin.cli.terminal.TerminalLease;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -42,8 +41,8 @@ public final class Secrets {
             return file.get().equals("-") ? line(invocation.console().in()) : read(Path.of(file.get()));
         }
         if (!invocation.console().canAsk()) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "can't ask for a password: not a terminal")
-                    .withHint("pass a file with " + PASSWORD_FILE.name()));
+            throw TakhinException.of(ErrorCode.USAGE, "can't ask for a password: not a terminal")
+                    .withHint("pass a file with " + PASSWORD_FILE.name());
         }
         var password = SecretPrompt.read(terminals, "Password: ");
         if (isNew && !SecretPrompt.read(terminals, "Again: ").equals(password)) {
@@ -74,9 +73,8 @@ public final class Secrets {
         }
         if (Files.isRegularFile(file)
                 && Files.getPosixFilePermissions(file).stream().anyMatch(OTHERS::contains)) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, file + " contains a secret but is accessible to other users")
-                            .withHint("chmod 600 " + file));
+            throw TakhinException.of(ErrorCode.REFUSED, file + " contains a secret but is accessible to other users")
+                    .withHint("chmod 600 " + file);
         }
         try (var in = Files.newInputStream(file)) {
             return line(in);

@@ -2,7 +2,6 @@ package io.takhin.cli.serve;
 
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.console.Prompt;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.nio.file.Path;
@@ -31,10 +30,10 @@ final class ClusterConfirmation {
                             clusterId,
                             "--confirm-cluster " + clusterId);
         } else if (!given.get().equals(clusterId)) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             "not confirmed: the cluster's id is " + clusterId + ", not " + given.get())
-                    .withHint("see: takhin recover inspect " + directory));
+                    .withHint("see: takhin recover inspect " + directory);
         }
     }
 }

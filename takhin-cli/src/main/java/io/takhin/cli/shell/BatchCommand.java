@@ -8,7 +8,6 @@ import io.takhin.cli.command.GlobalOptions;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Lines;
 import io.takhin.cli.command.Values;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -62,8 +61,7 @@ public final class BatchCommand implements Command {
         try {
             return Files.readString(Path.of(name));
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "can't read " + name + ": " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.USAGE, "can't read " + name + ": " + FileErrors.reason(e), e);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -67,7 +66,7 @@ public record SnapshotFile(
             var path = Path.of(file);
             return Files.isRegularFile(path) ? new DirectInput(path) : Files.newInputStream(path);
         } catch (NoSuchFileException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "no such file: " + file), e);
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "no such file: " + file, e);
         }
     }
 }

@@ -84,19 +84,16 @@ public final class SnapshotSaveCommand implements Command {
     /** If the reader closes standard output early, the snapshot is incomplete, so that is an error here. */
     private static void saveToOutput(Invocation invocation, SnapshotSource source) throws IOException {
         if (invocation.console().attached().out()) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "a snapshot is binary and can't be written to a terminal")
-                            .withHint("name a file, or redirect standard output"));
+            throw TakhinException.of(ErrorCode.USAGE, "a snapshot is binary and can't be written to a terminal")
+                    .withHint("name a file, or redirect standard output");
         }
         try {
             var out = new BufferedOutputStream(invocation.console().out(), BUFFER_BYTES);
             save(invocation, source, out, "-");
             out.flush();
         } catch (StandardOutput.FailedException e) {
-            throw new TakhinException(
-                    AdminError.of(
-                            ErrorCode.STORAGE, "the snapshot is incomplete: standard output: " + FileErrors.reason(e)),
-                    e);
+            throw TakhinException.of(
+                    ErrorCode.STORAGE, "the snapshot is incomplete: standard output: " + FileErrors.reason(e), e);
         }
     }
 

@@ -2,7 +2,6 @@ package io.takhin.cli.state;
 
 import io.takhin.cli.state.ApplyResult.Action;
 import io.takhin.cli.state.ApplyResult.Change;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.util.ArrayList;
@@ -64,8 +63,8 @@ final class Plan {
      */
     List<Step> steps() {
         if (!conflicts.isEmpty()) {
-            throw new TakhinException(AdminError.of(ErrorCode.CONFLICT, String.join("; ", conflicts))
-                    .withHint("correct the file, or change the cluster first"));
+            throw TakhinException.of(ErrorCode.CONFLICT, String.join("; ", conflicts))
+                    .withHint("correct the file, or change the cluster first");
         }
         var all = new ArrayList<>(steps);
         all.addAll(deletions);

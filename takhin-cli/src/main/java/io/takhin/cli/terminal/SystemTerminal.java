@@ -1,6 +1,5 @@
 package io.takhin.cli.terminal;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -49,10 +48,8 @@ public final class SystemTerminal {
                     .graphemeCluster(false)
                     .build();
         } catch (IOException | IllegalStateException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "the terminal can't be used: " + e.getMessage())
-                            .withHint(nativeSignals ? "pipe the commands into: takhin batch -" : "add --once"),
-                    e);
+            throw TakhinException.of(ErrorCode.USAGE, "the terminal can't be used: " + e.getMessage(), e)
+                    .withHint(nativeSignals ? "pipe the commands into: takhin batch -" : "add --once");
         }
     }
 }

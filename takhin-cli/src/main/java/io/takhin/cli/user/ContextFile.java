@@ -1,6 +1,5 @@
 package io.takhin.cli.user;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -55,8 +54,7 @@ public record ContextFile(Path path) {
         } catch (NoSuchFileException e) {
             return Contexts.NONE;
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "can't read " + path + ": " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.USAGE, "can't read " + path + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -69,8 +67,7 @@ public record ContextFile(Path path) {
         try {
             PrivateFiles.replace(path, HEADER + ContextText.of(contexts));
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.STORAGE, "can't write " + path + ": " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.STORAGE, "can't write " + path + ": " + FileErrors.reason(e), e);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.takhin.cli.user;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.nio.file.Path;
@@ -153,7 +152,7 @@ final class ContextText {
     }
 
     private TakhinException bad(String problem) {
-        return new TakhinException(AdminError.of(ErrorCode.USAGE, path + ":" + line + ": " + problem)
-                .withHint("correct the file, or remove it and add the contexts again"));
+        return TakhinException.of(ErrorCode.USAGE, path + ":" + line + ": " + problem)
+                .withHint("correct the file, or remove it and add the contexts again");
     }
 }

@@ -1,6 +1,5 @@
 package io.takhin.cli.user;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -46,8 +45,7 @@ public record SavedLogin(String token, String authority) {
         try {
             PrivateFiles.replace(file, token + "\n" + authority);
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.STORAGE, "can't write " + file + ": " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.STORAGE, "can't write " + file + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -89,8 +87,7 @@ public record SavedLogin(String token, String authority) {
     }
 
     private static TakhinException unreadable(String file, IOException e) {
-        return new TakhinException(
-                AdminError.of(ErrorCode.USAGE, "can't read " + file + ": " + FileErrors.reason(e)), e);
+        return TakhinException.of(ErrorCode.USAGE, "can't read " + file + ": " + FileErrors.reason(e), e);
     }
 
     /** Omits the token. */

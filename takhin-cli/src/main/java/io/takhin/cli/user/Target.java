@@ -155,8 +155,7 @@ public final class Target {
 
     private static Context named(Contexts contexts, String name) {
         return contexts.find(name)
-                .orElseThrow(
-                        () -> new TakhinException(AdminError.of(ErrorCode.USAGE, "there is no context \"" + name + "\"")
-                                .withHint("see: takhin context list")));
+                .orElseThrow(() -> TakhinException.of(ErrorCode.USAGE, "there is no context \"" + name + "\"")
+                        .withHint("see: takhin context list"));
     }
 }

@@ -1,7 +1,6 @@
 package io.takhin.common.config;
 
 import io.takhin.common.config.YamlFile.Node;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.util.ArrayList;
@@ -62,13 +61,13 @@ public final class ConfigLoader {
             values.add(new LoadedConfiguration.Value(key, text(key, entry), entry.origin()));
         }
         if (!problems.isEmpty()) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.USAGE,
                             (problems.size() == 1 ? "" : problems.size() + " problems in the configuration: ")
                                     + problems.stream()
                                             .map(ConfigProblem::toString)
                                             .collect(Collectors.joining("; ")))
-                    .withHint("list the keys with: takhin config schema"));
+                    .withHint("list the keys with: takhin config schema");
         }
         return new LoadedConfiguration(ConfigBuilder.build(parsed), values);
     }

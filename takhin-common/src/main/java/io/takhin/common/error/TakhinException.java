@@ -25,7 +25,16 @@ public final class TakhinException extends RuntimeException {
         return new TakhinException(AdminError.of(code, message));
     }
 
-    /** The failure. */
+    /** The same with a cause. */
+    public static TakhinException of(ErrorCode code, String message, @Nullable Throwable cause) {
+        return new TakhinException(AdminError.of(code, message), cause);
+    }
+
+    /** A copy with the next step to try. */
+    public TakhinException withHint(String hint) {
+        return new TakhinException(error.withHint(hint), getCause());
+    }
+
     public AdminError error() {
         return error;
     }

@@ -157,8 +157,7 @@ public final class SnapshotReader implements SnapshotInput {
         try {
             return RecordJson.read(json, type, RecordJson.Unknown.IGNORE);
         } catch (RuntimeException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.BAD_DATA, "the snapshot is corrupt: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.BAD_DATA, "the snapshot is corrupt: " + e.getMessage(), e);
         }
     }
 

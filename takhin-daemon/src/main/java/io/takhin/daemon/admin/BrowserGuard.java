@@ -1,6 +1,5 @@
 package io.takhin.daemon.admin;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.admin.http.HttpExchange;
@@ -45,8 +44,8 @@ record BrowserGuard(Set<String> hosts) {
     private void checkHost(String address) {
         var host = withoutPort(address);
         if (!isAddress(host) && !host.equals("localhost") && !hosts.contains(host)) {
-            throw new TakhinException(AdminError.of(ErrorCode.UNAUTHORIZED, "unknown host name \"" + host + "\"")
-                    .withHint("use the IP address, or add the name to admin.hosts in the configuration"));
+            throw TakhinException.of(ErrorCode.UNAUTHORIZED, "unknown host name \"" + host + "\"")
+                    .withHint("use the IP address, or add the name to admin.hosts in the configuration");
         }
     }
 

@@ -146,8 +146,8 @@ final class Dispatcher implements HttpHandler {
     }
 
     private static TakhinException unknown(String path) {
-        return new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "unknown path " + path)
-                .withHint("list all methods with: GET " + INDEX_PATH));
+        return TakhinException.of(ErrorCode.NOT_FOUND, "unknown path " + path)
+                .withHint("list all methods with: GET " + INDEX_PATH);
     }
 
     /** Handles {@code ID/METHOD}: a request that this node or another one answers. */

@@ -68,8 +68,8 @@ record NodeForwarding(Supplier<Backend> backend, Routes routes) {
             }
             throw new TakhinException(RecordJson.read(content, AdminError.class, RecordJson.Unknown.IGNORE));
         } catch (JsonFormatException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.INTERNAL, "node " + node + " sent an invalid reply: " + e.getMessage()), e);
+            throw TakhinException.of(
+                    ErrorCode.INTERNAL, "node " + node + " sent an invalid reply: " + e.getMessage(), e);
         }
     }
 
@@ -81,19 +81,16 @@ record NodeForwarding(Supplier<Backend> backend, Routes routes) {
             }
             throw TakhinException.of(ErrorCode.INTERNAL, "node " + node + " sent an empty reply");
         } catch (TimeoutException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.DEADLINE, "timed out waiting for node " + node), e);
+            throw TakhinException.of(ErrorCode.DEADLINE, "timed out waiting for node " + node, e);
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new TakhinException(
-                    AdminError.of(
-                            ErrorCode.UNREACHABLE,
-                            cause instanceof IOException
-                                    ? String.valueOf(cause.getMessage())
-                                    : "node " + node + ": " + cause),
+            throw TakhinException.of(
+                    ErrorCode.UNREACHABLE,
+                    cause instanceof IOException ? String.valueOf(cause.getMessage()) : "node " + node + ": " + cause,
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the daemon is shutting down"), e);
+            throw TakhinException.of(ErrorCode.DEADLINE, "the daemon is shutting down", e);
         }
     }
 

@@ -2,7 +2,6 @@ package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.config.Limit;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.http.HttpFormatException;
@@ -55,9 +54,8 @@ public final class Requests {
             long clientMs = ms >= 0 ? Math.min(ms, TIMEOUT_MAX.toMillis()) : TIMEOUT_MAX.toMillis();
             return Call.within(Duration.ofMillis(clientMs - Math.min(clientMs / 10, RESERVE_MAX.toMillis())));
         } catch (NumberFormatException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, AdminMethods.TIMEOUT_HEADER + " must be a number of milliseconds"),
-                    e);
+            throw TakhinException.of(
+                    ErrorCode.USAGE, AdminMethods.TIMEOUT_HEADER + " must be a number of milliseconds", e);
         }
     }
 
@@ -84,7 +82,7 @@ public final class Requests {
         try {
             return RecordJson.read(bytes.length == 0 ? new byte[] {'{', '}'} : bytes, type, RecordJson.Unknown.REFUSE);
         } catch (JsonFormatException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, String.valueOf(e.getMessage())), e);
+            throw TakhinException.of(ErrorCode.USAGE, String.valueOf(e.getMessage()), e);
         }
     }
 }

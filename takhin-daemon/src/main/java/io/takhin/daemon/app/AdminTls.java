@@ -1,7 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.AdminConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.tls.Pem;
@@ -33,8 +32,8 @@ final class AdminTls {
             var key = Pem.key(OperatorFile.secret(admin.tlsKeyFile()));
             return Optional.of(new TlsIdentity(key, chain, List.of()).context());
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "admin.tlsCertificateFile, admin.tlsKeyFile: " + e.getMessage()), e);
+            throw TakhinException.of(
+                    ErrorCode.USAGE, "admin.tlsCertificateFile, admin.tlsKeyFile: " + e.getMessage(), e);
         }
     }
 }

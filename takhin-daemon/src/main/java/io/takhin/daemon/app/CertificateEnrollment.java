@@ -10,7 +10,6 @@ import io.takhin.common.admin.security.NodeJoin;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.HostPort;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -62,11 +61,11 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
         if (!security.clusterKeyFile().isEmpty() && (isNew || Files.exists(Path.of(security.clusterKeyFile())))) {
             var key = read(security.clusterKeyFile(), "security.clusterKeyFile", ClusterKey::parse);
             if (!certificates.accept(key.authority())) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.USAGE,
                                 "security.clusterKeyFile: " + security.clusterKeyFile()
                                         + " is the key of another cluster than this node's certificate")
-                        .withHint("remove the setting: the node has a certificate and needs no key"));
+                        .withHint("remove the setting: the node has a certificate and needs no key");
             }
             // takhin init may have chosen another id before.
             var cluster = identity.map(NodeIdentity::clusterId)
@@ -95,7 +94,7 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
         try {
             return parser.parse(OperatorFile.secret(file));
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, key + ": " + file + ": " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, key + ": " + file + ": " + e.getMessage(), e);
         }
     }
 
@@ -140,9 +139,8 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
                 problems.append("; ").append(e.error().message());
             }
         }
-        throw new TakhinException(
-                AdminError.of(ErrorCode.UNREACHABLE, "no member of the cluster is reachable" + problems)
-                        .withHint("the admin addresses of members must be reachable from this node"));
+        throw TakhinException.of(ErrorCode.UNREACHABLE, "no member of the cluster is reachable" + problems)
+                .withHint("the admin addresses of members must be reachable from this node");
     }
 
     /**
@@ -172,11 +170,11 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
         for (var voter : voters) {
             var host = HostPort.parse(voter.substring(voter.indexOf('@') + 1)).host();
             if (!isLoopback(host)) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.USAGE,
                                 "a new cluster on a network needs a key: without one, its nodes would accept any node")
                         .withHint("create one with: takhin security new-cluster > cluster.pem; then start each initial"
-                                + " voter with --cluster-key-file cluster.pem. Or add --insecure"));
+                                + " voter with --cluster-key-file cluster.pem. Or add --insecure");
             }
         }
     }

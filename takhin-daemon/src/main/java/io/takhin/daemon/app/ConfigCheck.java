@@ -53,8 +53,8 @@ public final class ConfigCheck {
         collect(problems, () -> checkAddresses(configuration));
         if (!problems.isEmpty()) {
             var messages = problems.stream().map(AdminError::message).distinct().toList();
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, String.join("; ", messages))
-                    .withHint("list the keys with: takhin config schema"));
+            throw TakhinException.of(ErrorCode.USAGE, String.join("; ", messages))
+                    .withHint("list the keys with: takhin config schema");
         }
     }
 

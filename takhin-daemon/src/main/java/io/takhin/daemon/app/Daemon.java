@@ -3,7 +3,6 @@ package io.takhin.daemon.app;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.HostPort;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.error.UnsupportedLevelException;
@@ -170,12 +169,11 @@ final class Daemon implements AutoCloseable {
             started = true;
             return daemon;
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(
-                                    ErrorCode.CONFLICT,
-                                    "can't listen on " + configuration.admin().listen() + ": " + e.getMessage())
-                            .withHint("choose another address with --admin, port 0 takes any free one"),
-                    e);
+            throw TakhinException.of(
+                            ErrorCode.CONFLICT,
+                            "can't listen on " + configuration.admin().listen() + ": " + e.getMessage(),
+                            e)
+                    .withHint("choose another address with --admin, port 0 takes any free one");
         } finally {
             if (!started) {
                 release(directory);
@@ -188,7 +186,7 @@ final class Daemon implements AutoCloseable {
         try {
             return new KafkaTopicConfigRules(configuration.topics().configs());
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "topics.configs: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, "topics.configs: " + e.getMessage(), e);
         }
     }
 

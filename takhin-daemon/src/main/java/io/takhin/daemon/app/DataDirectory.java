@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.file.NodeVolumes;
@@ -69,10 +68,10 @@ final class DataDirectory implements AutoCloseable {
         try {
             var lock = tryLock(channel);
             if (lock == null) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.CONFLICT,
                                 "data directory " + path + " is in use by process " + owner(channel))
-                        .withHint("stop that process, or choose another directory with --data-dir"));
+                        .withHint("stop that process, or choose another directory with --data-dir");
             }
             channel.truncate(0);
             var pid = Long.toString(ProcessHandle.current().pid()) + "\n";
@@ -108,10 +107,8 @@ final class DataDirectory implements AutoCloseable {
     }
 
     private static TakhinException unusable(Path path, String why, IOException cause) {
-        return new TakhinException(
-                AdminError.of(ErrorCode.STORAGE, "data directory " + path + " can't be used: " + why)
-                        .withHint("choose another one with --data-dir, or give this user access to it"),
-                cause);
+        return TakhinException.of(ErrorCode.STORAGE, "data directory " + path + " can't be used: " + why, cause)
+                .withHint("choose another one with --data-dir, or give this user access to it");
     }
 
     private static void createDirectories(Path path) throws IOException {
@@ -131,12 +128,11 @@ final class DataDirectory implements AutoCloseable {
     TakhinException notOpened(IOException cause) {
         return cause instanceof AccessDeniedException denied
                 ? denied(path, denied)
-                : new TakhinException(
-                        AdminError.of(
-                                        ErrorCode.STORAGE,
-                                        "data directory " + path + " can't be opened: " + cause.getMessage())
-                                .withHint("its content was not changed"),
-                        cause);
+                : TakhinException.of(
+                                ErrorCode.STORAGE,
+                                "data directory " + path + " can't be opened: " + cause.getMessage(),
+                                cause)
+                        .withHint("its content was not changed");
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -77,10 +76,10 @@ record DirectOpening(
     private static void refuseNodeOfCluster(Path data) throws IOException {
         var identity = NodeIdentity.of(data);
         if (identity.isPresent()) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             data + " belongs to " + identity.get().describe())
-                    .withHint("start it with --raft HOST:PORT, or choose another directory with --data-dir"));
+                    .withHint("start it with --raft HOST:PORT, or choose another directory with --data-dir");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -157,9 +156,9 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
             return image.with(new MetadataEvent.ClusterFormatted(id, groups));
         }
         if (!wanted.isEmpty() && !wanted.equals(image.clusterId())) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.CONFLICT, data + " has the cluster id " + image.clusterId() + ", not " + wanted)
-                    .withHint("a conversion does not change the cluster id"));
+                    .withHint("a conversion does not change the cluster id");
         }
         return image.withDataGroups(groups);
     }

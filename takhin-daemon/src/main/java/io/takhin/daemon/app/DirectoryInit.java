@@ -4,7 +4,6 @@ import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.RaftConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.membership.RemovedMark;
@@ -103,8 +102,8 @@ public final class DirectoryInit {
             throws IOException {
         var data = configuration.node().dataDir();
         if (!DirectOpening.hasMetadata(data)) {
-            throw new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, data + " has no data to convert")
-                    .withHint("for a new directory, omit --convert"));
+            throw TakhinException.of(ErrorCode.NOT_FOUND, data + " has no data to convert")
+                    .withHint("for a new directory, omit --convert");
         }
         DaemonLog.hold();
         var converted = dryRun ? conversion.check(wanted) : conversion.run(wanted, address(configuration.raft()));
@@ -134,9 +133,8 @@ public final class DirectoryInit {
             return new Prepared(false, data, id, found.get().clusterId(), 0);
         }
         if (DirectOpening.hasMetadata(data)) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
-                            .withHint("add --convert to convert it, or choose an empty directory"));
+            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
+                    .withHint("add --convert to convert it, or choose an empty directory");
         }
         var raft = configuration.raft();
         var cluster = wanted.isEmpty() ? new IdSource().draw().toString() : wanted;

@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -32,10 +31,10 @@ final class DirectoryOwner {
         var owner = Files.getOwner(Files.exists(lock) ? lock : data);
         // A volume of Kubernetes belongs to root, and its group has access.
         if (!owner.equals(user) && !owner.getName().equals(ROOT)) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             data + " belongs to " + owner.getName() + ", and this is " + user.getName())
-                    .withHint("run the command as that user: sudo -u " + owner.getName() + " takhin " + command));
+                    .withHint("run the command as that user: sudo -u " + owner.getName() + " takhin " + command);
         }
     }
 

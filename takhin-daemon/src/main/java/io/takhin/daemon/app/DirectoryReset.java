@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -70,10 +69,9 @@ public final class DirectoryReset {
                 return false;
             }
             if (!force && !RemovedMark.isIn(path) && hasData(content)) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.REFUSED, "the node of " + path + " was not removed from its cluster")
-                                .withHint("run takhin remove-server ID first, which checks that the other nodes have"
-                                        + " everything; --force asks the running nodes of the cluster instead"));
+                throw TakhinException.of(ErrorCode.REFUSED, "the node of " + path + " was not removed from its cluster")
+                        .withHint("run takhin remove-server ID first, which checks that the other nodes have"
+                                + " everything; --force asks the running nodes of the cluster instead");
             }
             if (hasRecords(path) && (!RemovedMark.isIn(path) || RemovedMark.mayBeLastCopy(path))) {
                 requireOtherCopy(directory.path());
@@ -124,9 +122,9 @@ public final class DirectoryReset {
             LOG.atWarn().addKeyValue("directory", directory).setCause(e).log("The Raft logs can't be read");
             missing = "its Raft logs can't be compared with those of other nodes";
         }
-        throw new TakhinException(AdminError.of(
+        throw TakhinException.of(
                         ErrorCode.REFUSED, directory + " may have the last copy of acknowledged records: " + missing)
-                .withHint("start the other nodes first; to give up the records, delete the directory yourself"));
+                .withHint("start the other nodes first; to give up the records, delete the directory yourself");
     }
 
     /** Called before the directory is locked, which creates a file in it. */
@@ -138,10 +136,10 @@ public final class DirectoryReset {
                     .findFirst()
                     .filter(name -> !isOwn(name));
             if (foreign.isPresent()) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.REFUSED,
                                 directory + " is not the data directory of a node: it has " + foreign.get())
-                        .withHint("nothing was deleted"));
+                        .withHint("nothing was deleted");
             }
         }
     }

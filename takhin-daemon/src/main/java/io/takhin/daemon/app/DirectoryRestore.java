@@ -3,7 +3,6 @@ package io.takhin.daemon.app;
 import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -115,11 +114,11 @@ public final class DirectoryRestore {
                                 entry -> !entry.endsWith(DataDirectory.LOCK) && !entry.endsWith("lost+found"))
                         .findFirst();
                 if (other.isPresent() && !UnfinishedRestore.isIn(directory)) {
-                    throw new TakhinException(AdminError.of(
+                    throw TakhinException.of(
                                     ErrorCode.REFUSED,
                                     directory + " is not empty: it contains "
                                             + other.get().getFileName())
-                            .withHint("choose a new directory with --data-dir"));
+                            .withHint("choose a new directory with --data-dir");
                 }
             }
         }
@@ -163,10 +162,8 @@ public final class DirectoryRestore {
             if (OfflineCause.of(e) != OfflineCause.DISK_FULL) {
                 throw e;
             }
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.STORAGE, "the disk of " + path + " is full")
-                            .withHint("free some space and run the same command again: it continues"),
-                    e);
+            throw TakhinException.of(ErrorCode.STORAGE, "the disk of " + path + " is full", e)
+                    .withHint("free some space and run the same command again: it continues");
         }
     }
 

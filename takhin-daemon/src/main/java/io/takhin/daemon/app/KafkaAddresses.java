@@ -3,7 +3,6 @@ package io.takhin.daemon.app;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.config.KafkaConfig;
 import io.takhin.common.config.ListenerConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 
@@ -43,11 +42,8 @@ final class KafkaAddresses {
         try {
             HostPort.parse(listener.advertised());
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(
-                            ErrorCode.USAGE,
-                            section + ".advertised: \"" + listener.advertised() + "\" " + e.getMessage()),
-                    e);
+            throw TakhinException.of(
+                    ErrorCode.USAGE, section + ".advertised: \"" + listener.advertised() + "\" " + e.getMessage(), e);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.config.KafkaConfig;
 import io.takhin.common.config.ListenerConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
@@ -72,8 +71,8 @@ final class KafkaSecurity {
         var users = kafka.protocol().usesSasl() ? users() : null;
         unused();
         if (!problems.isEmpty()) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, String.join("; ", problems))
-                    .withHint("see the keys with: takhin config schema"));
+            throw TakhinException.of(ErrorCode.USAGE, String.join("; ", problems))
+                    .withHint("see the keys with: takhin config schema");
         }
         return ListenerSecurity.of(
                 kafka.protocol().name(), tls, kafka.protocol().usesSasl() ? kafka.saslMechanisms() : List.of(), users);

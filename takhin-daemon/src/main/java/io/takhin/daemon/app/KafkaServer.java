@@ -5,7 +5,6 @@ import io.takhin.common.config.Configuration;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.config.KafkaConfig;
 import io.takhin.common.config.ListenerConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.admin.Rejections;
@@ -88,10 +87,8 @@ final class KafkaServer implements AutoCloseable {
             memory.show(MemoryShare.KAFKA_REQUESTS, requestMemory, () -> requestMemory - listeners.requestMemoryFree());
             return new KafkaServer(configuration, node, memory, listeners);
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.CONFLICT, String.valueOf(e.getMessage()))
-                            .withHint("choose another address with --kafka, port 0 takes any free one"),
-                    e);
+            throw TakhinException.of(ErrorCode.CONFLICT, String.valueOf(e.getMessage()), e)
+                    .withHint("choose another address with --kafka, port 0 takes any free one");
         }
     }
 

@@ -2,7 +2,6 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.config.KafkaConfig;
 import io.takhin.common.config.ListenerConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
@@ -73,12 +72,11 @@ final class ListenerCertificates implements AutoCloseable {
             security.check();
             return security;
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(
-                            ErrorCode.USAGE,
-                            ListenerConfig.section(name) + ".protocol: " + RecordShape.enumName(listener.protocol())
-                                    + " is not possible with " + listener.tlsCertificateFile()
-                                    + " and the other files: " + e.getMessage()),
+            throw TakhinException.of(
+                    ErrorCode.USAGE,
+                    ListenerConfig.section(name) + ".protocol: " + RecordShape.enumName(listener.protocol())
+                            + " is not possible with " + listener.tlsCertificateFile()
+                            + " and the other files: " + e.getMessage(),
                     e);
         }
     }
@@ -94,14 +92,14 @@ final class ListenerCertificates implements AutoCloseable {
                     && node.certificates().context().isEmpty()
                     && backend.metadata().security().authority() == null) {
                 var section = ListenerConfig.section(name);
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.USAGE,
                                 section + ".protocol: " + RecordShape.enumName(listener.protocol())
                                         + " requires a certificate, but the cluster has no certificate authority")
                         .withHint("start the node with " + section + ".protocol: plaintext on a loopback address, run"
                                 + " takhin security close --until certificates, and set " + section
                                 + ".protocol again; or set " + section + ".tlsCertificateFile and " + section
-                                + ".tlsKeyFile"));
+                                + ".tlsKeyFile");
             }
         });
     }

@@ -3,7 +3,6 @@ package io.takhin.daemon.app;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.config.ProbesConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.admin.ProbeServer;
@@ -59,8 +58,8 @@ final class NodeChecks implements ProbeServer.Checks {
         try {
             return Optional.of(HostPort.parse(probes.listen()));
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "probes.listen: \"" + probes.listen() + "\" " + e.getMessage()), e);
+            throw TakhinException.of(
+                    ErrorCode.USAGE, "probes.listen: \"" + probes.listen() + "\" " + e.getMessage(), e);
         }
     }
 
@@ -91,12 +90,11 @@ final class NodeChecks implements ProbeServer.Checks {
                     .log("serving health probes");
             return server;
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(
-                                    ErrorCode.CONFLICT,
-                                    "can't listen for health probes on " + wanted.get() + ": " + e.getMessage())
-                            .withHint("choose another address in probes.listen, port 0 takes any free one"),
-                    e);
+            throw TakhinException.of(
+                            ErrorCode.CONFLICT,
+                            "can't listen for health probes on " + wanted.get() + ": " + e.getMessage(),
+                            e)
+                    .withHint("choose another address in probes.listen, port 0 takes any free one");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.tls.NodeName;
@@ -58,8 +57,7 @@ final class OwnCertificate {
             identity.context();
             return identity;
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "security.tlsCertificateFile: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, "security.tlsCertificateFile: " + e.getMessage(), e);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.config.HostPort;
 import io.takhin.common.config.RaftConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.util.List;
@@ -25,10 +24,9 @@ final class RaftAddresses {
                     throw new IllegalArgumentException("an invalid or duplicate id");
                 }
             } catch (IllegalArgumentException e) {
-                throw new TakhinException(
-                        AdminError.of(
-                                ErrorCode.USAGE,
-                                "raft.initialVoters: \"" + voter + "\" is not ID@HOST:PORT: " + e.getMessage()),
+                throw TakhinException.of(
+                        ErrorCode.USAGE,
+                        "raft.initialVoters: \"" + voter + "\" is not ID@HOST:PORT: " + e.getMessage(),
                         e);
             }
         }
@@ -38,9 +36,9 @@ final class RaftAddresses {
     /** Requires that the initial voters include this node; throws with USAGE otherwise. */
     static void checkNamed(int id, Map<Integer, String> voters) {
         if (!voters.containsKey(id)) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.USAGE, "raft.initialVoters " + voters + " does not include this node, " + id)
-                    .withHint("list every initial voter as ID@HOST:PORT, the same on all of them"));
+                    .withHint("list every initial voter as ID@HOST:PORT, the same on all of them");
         }
     }
 
@@ -63,7 +61,7 @@ final class RaftAddresses {
         try {
             return HostPort.parse(text).toString();
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, key + ": \"" + text + "\" " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, key + ": \"" + text + "\" " + e.getMessage(), e);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.RaftConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.BackendStart;
@@ -212,10 +211,9 @@ final class RaftOpening implements AutoCloseable {
      */
     private static void refuseRecordsOfOneNode(Path data) {
         if (DirectOpening.hasMetadata(data)) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
-                            .withHint("convert it with: takhin init --convert; or start it without --raft and"
-                                    + " raft.enabled"));
+            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
+                    .withHint(
+                            "convert it with: takhin init --convert; or start it without --raft and" + " raft.enabled");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -109,6 +108,6 @@ final class RaftVolume {
     }
 
     private static TakhinException refused(String problem, String hint) {
-        return new TakhinException(AdminError.of(ErrorCode.REFUSED, problem).withHint(hint));
+        return TakhinException.of(ErrorCode.REFUSED, problem).withHint(hint);
     }
 }

@@ -1,7 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.PageConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.schema.SchemaDecoder;
@@ -60,8 +59,7 @@ final class SchemaRegistry {
             }
             throw new IllegalArgumentException(file + " must contain USER:PASSWORD");
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "page.schemaRegistryLoginFile: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, "page.schemaRegistryLoginFile: " + e.getMessage(), e);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -43,9 +42,8 @@ record UnfinishedRestore(int version, String clusterId, long createdAtMs) {
         var found = RecordJson.read(
                 Files.readAllBytes(directory.resolve(FILE)), UnfinishedRestore.class, RecordJson.Unknown.IGNORE);
         if (!found.equals(wanted)) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, directory + " has an unfinished restore of another snapshot")
-                            .withHint("restore that snapshot, or delete the directory"));
+            throw TakhinException.of(ErrorCode.REFUSED, directory + " has an unfinished restore of another snapshot")
+                    .withHint("restore that snapshot, or delete the directory");
         }
         DurableFiles.deleteTree(directory.resolve("checkpoint"));
         RaftVolume.clear(directory);

@@ -155,14 +155,12 @@ public final class OneNodeAdmin implements ClusterAdmin {
 
     @Override
     public SnapshotCreate.Reply checkpoint(SnapshotCreate.Request request, Duration timeout) {
-        throw new TakhinException(
-                AdminError.of(ErrorCode.REFUSED, "this node runs without consensus: it has no Raft log to purge")
-                        .withHint("make a backup with: takhin snapshot save FILE"));
+        throw TakhinException.of(ErrorCode.REFUSED, "this node runs without consensus: it has no Raft log to purge")
+                .withHint("make a backup with: takhin snapshot save FILE");
     }
 
     private static TakhinException refused() {
-        return new TakhinException(AdminError.of(
-                        ErrorCode.REFUSED, "this node runs without consensus: it has no other members")
-                .withHint("convert the node to a cluster of one: stop it, run takhin init --convert, and start it"));
+        return TakhinException.of(ErrorCode.REFUSED, "this node runs without consensus: it has no other members")
+                .withHint("convert the node to a cluster of one: stop it, run takhin init --convert, and start it");
     }
 }

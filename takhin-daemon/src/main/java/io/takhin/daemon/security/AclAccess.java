@@ -1,6 +1,5 @@
 package io.takhin.daemon.security;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
@@ -130,8 +129,8 @@ public final class AclAccess implements AccessControl {
     }
 
     private static TakhinException starting() {
-        return new TakhinException(
-                AdminError.of(ErrorCode.NO_LEADER, "this node is starting and has not loaded the cluster's users yet"));
+        return TakhinException.of(
+                ErrorCode.NO_LEADER, "this node is starting and has not loaded the cluster's users yet");
     }
 
     /** Whether permissions are not checked. Throws while the cluster's users are unknown. */

@@ -2,7 +2,6 @@ package io.takhin.cli.record.batch;
 
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.Slice;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.record.BatchFormat;
@@ -181,11 +180,11 @@ public final class BatchReader {
     }
 
     private TakhinException tooLarge() {
-        return new TakhinException(AdminError.of(
+        return TakhinException.of(
                         ErrorCode.REFUSED,
                         "the batch at offset " + baseOffset + " decompresses to more than " + decompressedBytesMax
                                 + " bytes, more than this command has memory for")
-                .withHint("read it with another Kafka client, or continue after it with --from"));
+                .withHint("read it with another Kafka client, or continue after it with --from");
     }
 
     private IOException damaged(String how, @Nullable Throwable cause) {

@@ -11,7 +11,6 @@ import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.stream.ConsumeMessage.Range;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -173,9 +172,8 @@ final class Consumption {
         } catch (IOException e) {
             flush();
             var message = "topic " + range.topic() + ", partition " + range.partition() + ": " + e.getMessage();
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.BAD_DATA, message).withHint("see: takhin topic describe " + range.topic()),
-                    e);
+            throw TakhinException.of(ErrorCode.BAD_DATA, message, e)
+                    .withHint("see: takhin topic describe " + range.topic());
         }
     }
 

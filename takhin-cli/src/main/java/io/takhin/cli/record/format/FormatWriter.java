@@ -5,7 +5,6 @@ import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.json.JsonText;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.nio.charset.StandardCharsets;
@@ -132,9 +131,8 @@ public final class FormatWriter implements RecordWriter {
     private static void write(long number, NumberForm form, ByteSink out) {
         if (!form.holds(number)) {
             var name = form.name().toLowerCase(Locale.ROOT);
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "the number " + number + " does not fit {" + name + "}")
-                            .withHint("use {" + name.replaceAll("\\d", "") + "64} in the format"));
+            throw TakhinException.of(ErrorCode.USAGE, "the number " + number + " does not fit {" + name + "}")
+                    .withHint("use {" + name.replaceAll("\\d", "") + "64} in the format");
         }
         switch (form.radix()) {
             case DECIMAL -> out.putDecimal(number);

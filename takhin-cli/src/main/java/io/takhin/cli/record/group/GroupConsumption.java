@@ -6,7 +6,6 @@ import io.takhin.cli.output.Text;
 import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -262,15 +261,14 @@ public final class GroupConsumption {
                 : e instanceof AuthorizationException
                         ? ErrorCode.UNAUTHORIZED
                         : e instanceof TimeoutException ? ErrorCode.DEADLINE : ErrorCode.UNREACHABLE;
-        return new TakhinException(
-                AdminError.of(
-                                code,
-                                "consumer group " + request.group() + " at " + String.join(",", request.kafka()) + ": "
-                                        + e.getMessage())
-                        .withHint(
-                                code == ErrorCode.UNAUTHENTICATED
-                                        ? "log in again with: takhin login USER"
-                                        : "see: takhin group describe " + request.group()),
-                e);
+        return TakhinException.of(
+                        code,
+                        "consumer group " + request.group() + " at " + String.join(",", request.kafka()) + ": "
+                                + e.getMessage(),
+                        e)
+                .withHint(
+                        code == ErrorCode.UNAUTHENTICATED
+                                ? "log in again with: takhin login USER"
+                                : "see: takhin group describe " + request.group());
     }
 }

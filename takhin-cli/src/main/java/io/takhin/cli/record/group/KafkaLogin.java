@@ -2,7 +2,6 @@ package io.takhin.cli.record.group;
 
 import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.net.InetAddress;
@@ -39,16 +38,15 @@ public final class KafkaLogin {
         }
         if (protocol.startsWith("sasl")) {
             if (login.token().isEmpty()) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.UNAUTHENTICATED, "the Kafka listener requires a login")
-                                .withHint("log in with: takhin login USER; scripts set TAKHIN_TOKEN_FILE"));
+                throw TakhinException.of(ErrorCode.UNAUTHENTICATED, "the Kafka listener requires a login")
+                        .withHint("log in with: takhin login USER; scripts set TAKHIN_TOKEN_FILE");
             }
             if (protocol.equals("sasl-plaintext") && !addresses.stream().allMatch(KafkaLogin::isLoopback)) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.REFUSED,
                                 "the Kafka listener has no TLS: the login would be sent unencrypted to "
                                         + String.join(", ", addresses))
-                        .withHint("set kafka.protocol to sasl-ssl on the nodes, or run the command on a node"));
+                        .withHint("set kafka.protocol to sasl-ssl on the nodes, or run the command on a node");
             }
             configs.put("sasl.mechanism", "OAUTHBEARER");
             configs.put("sasl.jaas.config", MODULE + " required;");

@@ -1,6 +1,5 @@
 package io.takhin.cli.record.produce;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,7 @@ final class Input {
             throw e;
         }
         if (thrown != null) {
-            throw new TakhinException(AdminError.of(ErrorCode.INTERNAL, "can't read the input: " + thrown), thrown);
+            throw TakhinException.of(ErrorCode.INTERNAL, "can't read the input: " + thrown, thrown);
         }
     }
 

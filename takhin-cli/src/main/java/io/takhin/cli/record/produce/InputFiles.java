@@ -1,6 +1,5 @@
 package io.takhin.cli.record.produce;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -61,8 +60,7 @@ final class InputFiles {
         try (var in = Files.newInputStream(file)) {
             reader.readAll(in);
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "can't read " + file + ": " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.USAGE, "can't read " + file + ": " + FileErrors.reason(e), e);
         }
     }
 

@@ -4,7 +4,6 @@ import io.takhin.cli.record.data.BadRecordException;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.data.Window;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -89,15 +88,15 @@ final class InputReader {
     private boolean bad(Window window, int start, BadRecordException e) {
         var problem = "record " + recordNumber + " byte " + window.offsetOf(e.position()) + ": " + e.getMessage();
         if (!skipBad) {
-            throw new TakhinException(AdminError.of(ErrorCode.BAD_DATA, problem));
+            throw TakhinException.of(ErrorCode.BAD_DATA, problem);
         }
         if (window.position() == start) {
             var end = reader.terminator()
-                    .orElseThrow(() -> new TakhinException(AdminError.of(
+                    .orElseThrow(() -> TakhinException.of(
                             ErrorCode.BAD_DATA,
                             problem
                                     + "; this format has no end of record after which reading could"
-                                    + " resume, so it can't be skipped")));
+                                    + " resume, so it can't be skipped"));
             int found = window.indexOf(end, Math.max(start, e.position() - end.length + 1));
             if (found < 0 && !window.ended()) {
                 recordNumber--;
@@ -118,8 +117,7 @@ final class InputReader {
                     "record " + (recordNumber + 1) + " byte " + window.offsetOf(e.position()) + ": " + e.getMessage();
             throw TakhinException.of(ErrorCode.BAD_DATA, problem);
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.STORAGE, "can't read the input: " + FileErrors.reason(e)), e);
+            throw TakhinException.of(ErrorCode.STORAGE, "can't read the input: " + FileErrors.reason(e), e);
         }
     }
 }

@@ -8,7 +8,6 @@ import io.takhin.cli.record.data.BadRecordException;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.stream.Frame;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -78,8 +77,7 @@ public final class TopicFill {
                 }
             }
         } catch (IOException | BadRecordException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.BAD_DATA, "can't restore a record: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.BAD_DATA, "can't restore a record: " + e.getMessage(), e);
         }
     }
 }

@@ -82,11 +82,11 @@ final class Connection implements AutoCloseable {
         if (login.token() != null
                 && login.tls() == null
                 && !address.getAddress().isLoopbackAddress()) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             "no certificate authority is set for " + endpoint
                                     + ": the access token would be sent unencrypted")
-                    .withHint("set TAKHIN_CA_FILE to the output of: takhin security ca"));
+                    .withHint("set TAKHIN_CA_FILE to the output of: takhin security ca");
         }
         var channel = SocketChannel.open();
         try {

@@ -1,6 +1,5 @@
 package io.takhin.common.admin.topic;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -50,9 +49,9 @@ public final class TopicList {
          */
         public List<TopicSummary> all(String purpose) {
             if (incomplete != null && incomplete) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.UNAUTHORIZED, purpose + " needs all topics, and you may not see some of them")
-                        .withHint("use a login that may describe and read all topics"));
+                        .withHint("use a login that may describe and read all topics");
             }
             return topics;
         }

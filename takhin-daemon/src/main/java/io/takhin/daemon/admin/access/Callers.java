@@ -1,6 +1,5 @@
 package io.takhin.daemon.admin.access;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
@@ -47,9 +46,9 @@ public record Callers(AdminSecurity security) {
                 && !peer.address().isLoopbackAddress()
                 && security.state().get().authorization() == Authorization.ENFORCE) {
             security.audit().loginFailed(peer.address().getHostAddress(), "unencrypted connection");
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.UNAUTHORIZED, "this cluster rejects unencrypted connections from other machines")
-                    .withHint("connect with TLS: takhin login --ca FILE"));
+                    .withHint("connect with TLS: takhin login --ca FILE");
         }
     }
 
@@ -62,8 +61,8 @@ public record Callers(AdminSecurity security) {
                 : Optional.<AccessToken>empty();
         return token.map(AccessToken::user).orElseThrow(() -> {
             security.audit().loginFailed(peer.address().getHostAddress(), "token");
-            return new TakhinException(AdminError.of(ErrorCode.UNAUTHENTICATED, "the token is invalid or expired")
-                    .withHint("log in again with: takhin login"));
+            return TakhinException.of(ErrorCode.UNAUTHENTICATED, "the token is invalid or expired")
+                    .withHint("log in again with: takhin login");
         });
     }
 }

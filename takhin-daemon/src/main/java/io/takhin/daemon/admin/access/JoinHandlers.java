@@ -5,7 +5,6 @@ import io.takhin.common.admin.security.JoinTicket;
 import io.takhin.common.admin.security.JoinTokenCreate;
 import io.takhin.common.admin.security.NodeJoin;
 import io.takhin.common.config.HostPort;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.admin.Call;
@@ -86,9 +85,8 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
         if (!valid && !hasKey) {
             var address = call.caller().address().getHostAddress();
             security.audit().loginFailed(address, "join token of node " + request.nodeId());
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.UNAUTHENTICATED, "the join token is invalid, expired or already used")
-                            .withHint("create one on a member with: takhin security join-token " + request.nodeId()));
+            throw TakhinException.of(ErrorCode.UNAUTHENTICATED, "the join token is invalid, expired or already used")
+                    .withHint("create one on a member with: takhin security join-token " + request.nodeId());
         }
         var certificates = certificates(request);
         if (!hasKey) {
@@ -104,7 +102,7 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
             return security.certificates()
                     .issue(authority(), backend.cluster().clusterId(), request.nodeId(), request.publicKey());
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "publicKey: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, "publicKey: " + e.getMessage(), e);
         }
     }
 
@@ -116,9 +114,8 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
                     ErrorCode.NO_LEADER, "the new cluster has not installed its certificate authority yet");
         }
         if (authority == null) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, "the cluster has no certificate authority; nodes need no token")
-                            .withHint("add the node with: takhin add-voter ID HOST:PORT"));
+            throw TakhinException.of(ErrorCode.REFUSED, "the cluster has no certificate authority; nodes need no token")
+                    .withHint("add the node with: takhin add-voter ID HOST:PORT");
         }
         return authority;
     }

@@ -1,6 +1,5 @@
 package io.takhin.daemon.admin.access;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
@@ -53,12 +52,12 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
     /** Refuses to enforce permissions if the sender could not undo it. */
     public void requireAccessWhenEnforced() {
         if (!access.permits(caller, Operation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME)) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             "this would lock you out: " + caller.principal()
                                     + " has no permission to alter the cluster")
                     .withHint("run the command with sudo on a node, or log in as a superuser: takhin user create NAME"
-                            + " --super; takhin login NAME"));
+                            + " --super; takhin login NAME");
         }
     }
 
@@ -107,9 +106,8 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
             }
             var what = RecordShape.enumName(operation) + " on "
                     + (type == ResourceType.CLUSTER ? "the cluster" : RecordShape.enumName(type) + " " + name);
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.UNAUTHORIZED, caller.principal() + " is not allowed: " + what)
-                            .withHint("list the permissions with: takhin acl list"));
+            throw TakhinException.of(ErrorCode.UNAUTHORIZED, caller.principal() + " is not allowed: " + what)
+                    .withHint("list the permissions with: takhin acl list");
         }
     }
 
@@ -124,7 +122,7 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
     }
 
     private static TakhinException unauthenticated() {
-        return new TakhinException(AdminError.of(ErrorCode.UNAUTHENTICATED, "this cluster requires a login")
-                .withHint("log in with: takhin login USER; or run the command with sudo on a node"));
+        return TakhinException.of(ErrorCode.UNAUTHENTICATED, "this cluster requires a login")
+                .withHint("log in with: takhin login USER; or run the command with sudo on a node");
     }
 }

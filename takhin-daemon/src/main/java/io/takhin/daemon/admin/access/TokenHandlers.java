@@ -4,7 +4,6 @@ import io.takhin.common.admin.security.TokenCreate;
 import io.takhin.common.admin.security.TokenList;
 import io.takhin.common.admin.security.TokenRevoke;
 import io.takhin.common.admin.security.UserLogin;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.admin.Call;
@@ -85,8 +84,8 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
     public TokenRevoke.Reply revoke(TokenRevoke.Request request, Call call) {
         var token = call.read(backend.refresh(call.left())).security().tokens().get(request.id());
         if (token == null) {
-            throw new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "unknown token " + request.id())
-                    .withHint("list the tokens with: takhin token list"));
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "unknown token " + request.id())
+                    .withHint("list the tokens with: takhin token list");
         }
         call.change(backend.changeSecurity(new RevokeToken(request.id()), call.options(request.dryRun())));
         return new TokenRevoke.Reply(request.id(), token.user(), request.dryRun());

@@ -2,7 +2,6 @@ package io.takhin.daemon.admin.group;
 
 import io.takhin.common.admin.group.GroupSeek;
 import io.takhin.common.admin.topic.Change;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
@@ -47,9 +46,8 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
         var group = groups.find(request.name(), call);
         group.ifPresent(ConsumerGroupSeekHandler::requireEmpty);
         if (group.isEmpty() && request.topics().isEmpty()) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.NOT_FOUND, "group \"" + request.name() + "\" does not exist")
-                            .withHint("to create it, specify topics with --topic"));
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "group \"" + request.name() + "\" does not exist")
+                    .withHint("to create it, specify topics with --topic");
         }
         var committed = new HashMap<NamedPartition, Long>();
         if (group.isPresent()) {
@@ -112,10 +110,9 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
     private static void requireAny(GroupSeek.Request request, List<NamedPartition> targets) {
         if (targets.isEmpty()) {
             var what = request.partitions().isEmpty() ? "offsets" : "offsets of these partitions";
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.NOT_FOUND, "group \"" + request.name() + "\" has no " + what)
-                            .withHint("specify topics with --topic, and list their partitions with: takhin topic"
-                                    + " describe TOPIC"));
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "group \"" + request.name() + "\" has no " + what)
+                    .withHint("specify topics with --topic, and list their partitions with: takhin topic"
+                            + " describe TOPIC");
         }
     }
 }

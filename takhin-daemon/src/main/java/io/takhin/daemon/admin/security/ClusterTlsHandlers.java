@@ -6,7 +6,6 @@ import io.takhin.common.admin.security.AuthorityCreate;
 import io.takhin.common.admin.security.NodeTlsRequire;
 import io.takhin.common.admin.security.SecurityStatus;
 import io.takhin.common.admin.topic.Change;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
@@ -93,8 +92,8 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
         var security = call.read(backend.refresh(call.left())).security();
         var authority = security.authority();
         if (authority == null) {
-            throw new TakhinException(AdminError.of(ErrorCode.REFUSED, "the cluster has no certificate authority")
-                    .withHint("create it with: takhin security close --until certificates"));
+            throw TakhinException.of(ErrorCode.REFUSED, "the cluster has no certificate authority")
+                    .withHint("create it with: takhin security close --until certificates");
         }
         if (security.nodeTls()) {
             return new NodeTlsRequire.Reply(Change.UNCHANGED);
@@ -117,8 +116,8 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
         if (problem.isEmpty()) {
             return;
         }
-        throw new TakhinException(AdminError.of(ErrorCode.REFUSED, "node " + id + " at " + address + " " + problem)
-                .withHint("retry when all members are healthy: takhin health"));
+        throw TakhinException.of(ErrorCode.REFUSED, "node " + id + " at " + address + " " + problem)
+                .withHint("retry when all members are healthy: takhin health");
     }
 
     private String problem(String address, Authority authority) {

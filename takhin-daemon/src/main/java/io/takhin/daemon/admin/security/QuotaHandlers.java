@@ -4,7 +4,6 @@ import io.takhin.common.admin.security.Quota;
 import io.takhin.common.admin.security.QuotaAlter;
 import io.takhin.common.admin.security.QuotaList;
 import io.takhin.common.admin.topic.Change;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.admin.Call;
@@ -53,7 +52,7 @@ public record QuotaHandlers(Metadata backend) {
         try {
             return text == null ? null : QuotaAddress.of(text);
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "\"" + text + "\" is not a valid IP address"), e);
+            throw TakhinException.of(ErrorCode.USAGE, "\"" + text + "\" is not a valid IP address", e);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.takhin.common.admin.security.UserDelete;
 import io.takhin.common.admin.security.UserList;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.admin.topic.Change;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
@@ -105,9 +104,8 @@ public final class UserHandlers {
             return;
         }
         if (current == null) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, "changing your own password requires the current one")
-                            .withHint("change it with: takhin user passwd " + name + " --current-password-file FILE"));
+            throw TakhinException.of(ErrorCode.REFUSED, "changing your own password requires the current one")
+                    .withHint("change it with: takhin user passwd " + name + " --current-password-file FILE");
         }
         audit.loginFailed(address.getHostAddress(), "current password of " + name);
         throw TakhinException.of(ErrorCode.UNAUTHENTICATED, "the current password is wrong");
@@ -121,16 +119,15 @@ public final class UserHandlers {
 
     private static void requireSame(String name, boolean samePassword, boolean isSuperuser, boolean wantsSuperuser) {
         if (!samePassword) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.CONFLICT, "user " + name + " exists with another password")
-                            .withHint("change it with: takhin user passwd " + name));
+            throw TakhinException.of(ErrorCode.CONFLICT, "user " + name + " exists with another password")
+                    .withHint("change it with: takhin user passwd " + name);
         }
         if (isSuperuser != wantsSuperuser) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             "user " + name + " exists and is " + (isSuperuser ? "a" : "no") + " superuser")
                     .withHint("change it with: takhin user alter " + name + " --super "
-                            + (wantsSuperuser ? "yes" : "no")));
+                            + (wantsSuperuser ? "yes" : "no"));
         }
     }
 
@@ -151,7 +148,7 @@ public final class UserHandlers {
     }
 
     private static TakhinException unknown(String name) {
-        return new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "unknown user " + name)
-                .withHint("list the users with: takhin user list"));
+        return TakhinException.of(ErrorCode.NOT_FOUND, "unknown user " + name)
+                .withHint("list the users with: takhin user list");
     }
 }

@@ -3,7 +3,6 @@ package io.takhin.daemon.admin.stream;
 import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.config.Limit;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
@@ -112,8 +111,8 @@ final class ConsumeHandler implements Streams.StreamHandler {
     }
 
     private static TakhinException missing(String name) {
-        return new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "there is no topic " + name)
-                .withHint("list the topics with: takhin topic list; or add --wait-topic to wait for it"));
+        return TakhinException.of(ErrorCode.NOT_FOUND, "there is no topic " + name)
+                .withHint("list the topics with: takhin topic list; or add --wait-topic to wait for it");
     }
 
     /** Waits until all topics exist. Sends keep-alive messages meanwhile. */

@@ -6,7 +6,6 @@ import io.takhin.common.admin.record.RecordRead.Position;
 import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.config.Limit;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -80,7 +79,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
             throw new TakhinException(Call.fault(e, Applied.NO), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the daemon is shutting down"), e);
+            throw TakhinException.of(ErrorCode.DEADLINE, "the daemon is shutting down", e);
         } finally {
             slots.release();
         }

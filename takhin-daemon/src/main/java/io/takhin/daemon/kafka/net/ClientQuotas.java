@@ -1,7 +1,6 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.common.config.Limit;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -189,14 +188,13 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
             active.mutations().newStrictQuotaFor(client.session, client.id).record(partitions);
         } catch (ThrottlingQuotaExceededException e) {
             long seconds = 1 + TimeUnit.MILLISECONDS.toSeconds(e.throttleTimeMs());
-            throw new TakhinException(
-                    AdminError.of(
-                                    ErrorCode.OVERLOADED,
-                                    caller.principal()
-                                            + " has used up the quota controller_mutation_rate: try again in " + seconds
-                                            + " s")
-                            .withHint("show the quotas with: takhin quota list"),
-                    e);
+            throw TakhinException.of(
+                            ErrorCode.OVERLOADED,
+                            caller.principal()
+                                    + " has used up the quota controller_mutation_rate: try again in " + seconds
+                                    + " s",
+                            e)
+                    .withHint("show the quotas with: takhin quota list");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.net;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.AcceptLoop;
@@ -192,11 +191,9 @@ final class KafkaListener implements AutoCloseable {
             accepting.start();
             return accepting;
         } catch (IOException e) {
-            throw new TakhinException(
-                    AdminError.of(
-                            ErrorCode.CONFLICT,
-                            "can't listen for Kafka clients on " + settings.host() + ":" + port + ": "
-                                    + e.getMessage()),
+            throw TakhinException.of(
+                    ErrorCode.CONFLICT,
+                    "can't listen for Kafka clients on " + settings.host() + ":" + port + ": " + e.getMessage(),
                     e);
         }
     }
