@@ -14,7 +14,7 @@ import io.takhin.daemon.kafka.api.ApiRegistry;
 import io.takhin.daemon.kafka.api.KafkaSettings;
 import io.takhin.daemon.kafka.net.KafkaListeners;
 import io.takhin.daemon.kafka.net.ListenerLimits;
-import io.takhin.daemon.kafka.net.ListenerSettings;
+import io.takhin.daemon.kafka.net.Plaintext;
 import io.takhin.daemon.kafka.peer.NodeRequests;
 import io.takhin.daemon.kafka.produce.ProducerIds;
 import io.takhin.daemon.kafka.txn.TxnSettings;
@@ -68,8 +68,7 @@ public final class KafkaTestNode implements AutoCloseable {
     /** Starts a node; port 0 for any free one. */
     public static KafkaTestNode start(Path data, int port) throws IOException {
         var rules = new KafkaTopicConfigRules(Map.of());
-        var listener =
-                KafkaListeners.bind(List.of(ListenerSettings.plaintext("127.0.0.1", port)), ListenerLimits.DEFAULT);
+        var listener = KafkaListeners.bind(List.of(Plaintext.listener("127.0.0.1", port)), ListenerLimits.DEFAULT);
         var self = new ClusterView.Node(1, "", "127.0.0.1:" + listener.port(), "127.0.0.1:1", true, true);
         var defaults = DirectSettings.of(() -> self);
         var settings = new DirectSettings(

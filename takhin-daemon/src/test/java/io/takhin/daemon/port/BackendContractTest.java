@@ -535,7 +535,10 @@ public abstract class BackendContractTest implements TransactionContract {
         assertEquals(1, offsetAt(partition, new OffsetQuery.AtTime(1500)).offset());
         assertEquals(3000, offsetAt(partition, new OffsetQuery.AtTime(1500)).timestampMs());
         assertEquals(-1, offsetAt(partition, new OffsetQuery.AtTime(9000)).offset());
-        assertEquals(1, offsetAt(partition, new OffsetQuery.MaxTimestamp()).offset());
+        assertEquals(
+                1,
+                offsetAt(partition, new OffsetQuery.MaxTimestamp(Isolation.READ_UNCOMMITTED))
+                        .offset());
         assertEquals(
                 Reason.UNKNOWN_TOPIC,
                 refused(backend.offsetAt(new PartitionId(new TopicId(5, 5), 0), new OffsetQuery.Earliest())));

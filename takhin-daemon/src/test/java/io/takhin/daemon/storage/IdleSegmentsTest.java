@@ -92,7 +92,9 @@ class IdleSegmentsTest {
         assertEquals(33, found.offset());
         assertEquals(
                 RECORDS - 1,
-                store.log(topic).offsetAt(new OffsetQuery.MaxTimestamp()).offset());
+                store.log(topic)
+                        .offsetAt(new OffsetQuery.MaxTimestamp(Isolation.READ_UNCOMMITTED))
+                        .offset());
     }
 
     @Test

@@ -177,7 +177,8 @@ class KafkaPartitionLogTest {
                 10,
                 log.offsetAt(new OffsetQuery.Latest(Isolation.READ_COMMITTED)).offset());
         log.advanceHighWatermark(11);
-        assertEquals(new OffsetAt(10, T0 + 500, 0), log.offsetAt(new OffsetQuery.MaxTimestamp()));
+        assertEquals(
+                new OffsetAt(10, T0 + 500, 0), log.offsetAt(new OffsetQuery.MaxTimestamp(Isolation.READ_UNCOMMITTED)));
     }
 
     @Test
@@ -284,7 +285,10 @@ class KafkaPartitionLogTest {
         // Then
         assertTrue(log.startOffset() > 0);
         assertEquals(49, log.offsetAt(new OffsetQuery.AtTime(startMs + 49)).offset());
-        assertEquals(49, log.offsetAt(new OffsetQuery.MaxTimestamp()).offset());
+        assertEquals(
+                49,
+                log.offsetAt(new OffsetQuery.MaxTimestamp(Isolation.READ_UNCOMMITTED))
+                        .offset());
     }
 
     @Test

@@ -333,7 +333,8 @@ class LogDamageTest {
                     }
                     assertEquals(
                             BATCHES - 1,
-                            log.offsetAt(new OffsetQuery.MaxTimestamp()).offset());
+                            log.offsetAt(new OffsetQuery.MaxTimestamp(Isolation.READ_UNCOMMITTED))
+                                    .offset());
                     assertEquals(BATCHES, append(log, batch("new")).baseOffset());
                     store.stop();
                     DurableFiles.deleteTree(store.directory);

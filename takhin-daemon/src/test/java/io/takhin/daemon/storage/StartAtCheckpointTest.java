@@ -285,7 +285,7 @@ class StartAtCheckpointTest {
             seen.add("time " + log.offsetAt(new OffsetQuery.AtTime(TIME_MS + 1000L * round + 4)));
             seen.add("epoch " + log.offsetAt(new OffsetQuery.EndOfEpoch(round)));
         }
-        seen.add("latest " + log.offsetAt(new OffsetQuery.MaxTimestamp()));
+        seen.add("latest " + log.offsetAt(new OffsetQuery.MaxTimestamp(Isolation.READ_UNCOMMITTED)));
         assertTrue(seen.size() > ROUNDS);
         return seen;
     }

@@ -55,9 +55,19 @@ public final class TestStore implements AutoCloseable {
 
     private KafkaLogStore open(Path where) throws IOException {
         // Tests run maintenance explicitly.
-        var options = StorageOptions.in(where)
-                .withIntervals(Duration.ofHours(1), Duration.ofHours(1))
-                .withDecompressedBytesMax(decompressedBytesMax);
+        var usual = StorageOptions.in(where);
+        var hour = Duration.ofHours(1);
+        var options = new StorageOptions(
+                where,
+                usual.openThreads(),
+                hour,
+                hour,
+                hour,
+                usual.producerIdExpiry(),
+                usual.transactionTimeoutMax(),
+                usual.cleanerBufferBytes(),
+                decompressedBytesMax,
+                usual.scrubBytesPerSecond());
         var opened = new KafkaLogStore(options, rules, time);
         opened.open(topics, (done, total) -> {});
         return opened;

@@ -47,13 +47,11 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     /**
      * The collaborators.
      *
-     * @param background runs tasks that may block
      * @param copies runs copies of leaders' checkpoints, which can take hours
      */
     public record Parts(
             RaftGroupMachine machine,
             Checkpointer checkpointer,
-            Executor background,
             Executor copies,
             RaftGroupEvents events,
             AppliedState.Limits limits) {}

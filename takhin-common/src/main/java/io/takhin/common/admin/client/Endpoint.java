@@ -2,8 +2,6 @@ package io.takhin.common.admin.client;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Address of a daemon's admin listener.
@@ -40,23 +38,6 @@ public record Endpoint(String host, int port) {
                     ErrorCode.USAGE, "invalid address \"" + text + "\": expected HOST:PORT, e.g. 127.0.0.1:7070");
         }
         return new Endpoint(host, port);
-    }
-
-    /**
-     * Parses endpoints separated by commas.
-     *
-     * @throws TakhinException with USAGE if one is malformed
-     */
-    public static List<Endpoint> parseList(String text) {
-        var endpoints = new ArrayList<Endpoint>();
-        int from = 0;
-        while (from <= text.length()) {
-            int comma = text.indexOf(',', from);
-            int to = comma < 0 ? text.length() : comma;
-            endpoints.add(parse(text.substring(from, to).trim()));
-            from = to + 1;
-        }
-        return List.copyOf(endpoints);
     }
 
     private static int port(String text) {

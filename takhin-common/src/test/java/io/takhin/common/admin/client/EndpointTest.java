@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EndpointTest {
 
     @Test
-    void readsNamesAddressesAndLists() {
+    void readsNamesAndAddresses() {
         // When
-        var endpoints = Endpoint.parseList("localhost:1, 127.0.0.1:65535,[::1]:7070");
+        var endpoints = Stream.of("localhost:1", "127.0.0.1:65535", "[::1]:7070")
+                .map(Endpoint::parse)
+                .toList();
 
         // Then
         assertEquals(
@@ -36,7 +39,7 @@ class EndpointTest {
                 "::1:70",
                 "a:1,",
                 "[]:1")) {
-            var refused = assertThrows(TakhinException.class, () -> Endpoint.parseList(text), text);
+            var refused = assertThrows(TakhinException.class, () -> Endpoint.parse(text), text);
             assertEquals(ErrorCode.USAGE, refused.error().code());
         }
     }

@@ -75,9 +75,7 @@ public final class RaftGroupReplicas {
                 options.tuning().checkpointInterval().toNanos(),
                 options.tuning().checkpointBytes());
         var states = new RaftGroupStateMachine(
-                id,
-                new RaftGroupStateMachine.Parts(
-                        machine, checkpointer, threads.work(), threads.copies(), events, limits));
+                id, new RaftGroupStateMachine.Parts(machine, checkpointer, threads.copies(), events, limits));
         return new RaftGroupReplica<>(machine, checkpointer, states);
     }
 

@@ -30,10 +30,6 @@ public record ListenerSecurity(
         List<String> mechanisms,
         @Nullable SaslUsers users) {
 
-    /** Neither TLS nor SASL. */
-    public static final ListenerSecurity PLAINTEXT =
-            new ListenerSecurity(SecurityProtocol.PLAINTEXT, Map.of(), List.of(), null);
-
     private static final String PLAIN = "PLAIN";
 
     /** The user name is the common name of the client certificate, or the whole subject if it has none. */

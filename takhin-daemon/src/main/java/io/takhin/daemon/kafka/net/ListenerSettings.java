@@ -1,7 +1,6 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.daemon.port.security.AnonymousClients;
-import java.time.InstantSource;
 
 /**
  * The address and security of a Kafka listener.
@@ -13,11 +12,4 @@ import java.time.InstantSource;
  * @param anonymous records clients without a login
  */
 public record ListenerSettings(
-        String name, String host, int port, ListenerSecurity security, AnonymousClients anonymous) {
-
-    /** A listener named "default" without encryption and authentication. */
-    public static ListenerSettings plaintext(String host, int port) {
-        return new ListenerSettings(
-                "default", host, port, ListenerSecurity.PLAINTEXT, new AnonymousClients(InstantSource.system()));
-    }
-}
+        String name, String host, int port, ListenerSecurity security, AnonymousClients anonymous) {}

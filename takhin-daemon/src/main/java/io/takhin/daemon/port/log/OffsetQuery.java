@@ -22,13 +22,7 @@ public sealed interface OffsetQuery {
     }
 
     /** The record with the largest timestamp; none if it is not visible with this isolation level. */
-    record MaxTimestamp(Isolation isolation) implements OffsetQuery {
-
-        /** Includes all committed records. */
-        public MaxTimestamp() {
-            this(Isolation.READ_UNCOMMITTED);
-        }
-    }
+    record MaxTimestamp(Isolation isolation) implements OffsetQuery {}
 
     /**
      * The offset after the last record written by leaders up to this epoch. The result has the highest epoch up to it

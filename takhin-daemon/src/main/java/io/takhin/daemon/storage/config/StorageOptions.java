@@ -45,34 +45,4 @@ public record StorageOptions(
                 32 << 20,
                 0);
     }
-
-    /** A copy with another limit for the decompressed size of batches. */
-    public StorageOptions withDecompressedBytesMax(long bytesMax) {
-        return new StorageOptions(
-                directory,
-                openThreads,
-                checkpointInterval,
-                retentionInterval,
-                cleanerInterval,
-                producerIdExpiry,
-                transactionTimeoutMax,
-                cleanerBufferBytes,
-                bytesMax,
-                scrubBytesPerSecond);
-    }
-
-    /** A copy with other intervals. Compaction uses that of retention. */
-    public StorageOptions withIntervals(Duration checkpoint, Duration retention) {
-        return new StorageOptions(
-                directory,
-                openThreads,
-                checkpoint,
-                retention,
-                retention,
-                producerIdExpiry,
-                transactionTimeoutMax,
-                cleanerBufferBytes,
-                decompressedBytesMax,
-                scrubBytesPerSecond);
-    }
 }

@@ -35,10 +35,6 @@ public final class OffsetCheckpoint {
         this.file = file;
     }
 
-    Path file() {
-        return file;
-    }
-
     /**
      * Reads all offsets; empty if the file doesn't exist.
      *

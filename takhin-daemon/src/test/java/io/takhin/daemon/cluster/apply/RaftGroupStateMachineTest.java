@@ -37,7 +37,6 @@ class RaftGroupStateMachineTest {
                 new RaftGroupStateMachine.Parts(
                         machine,
                         checkpointer,
-                        Runnable::run,
                         _ -> {
                             throw new RejectedExecutionException("stopping");
                         },

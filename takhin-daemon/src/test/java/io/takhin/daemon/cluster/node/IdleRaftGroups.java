@@ -36,7 +36,6 @@ public final class IdleRaftGroups {
                                             new RecordedFaults()),
                                     new Checkpointer(ids.name(id), checkpoints, Runnable::run, () -> {}),
                                     Runnable::run,
-                                    Runnable::run,
                                     IGNORED,
                                     new AppliedState.Limits(Long.MAX_VALUE, Long.MAX_VALUE)));
                 })

@@ -88,7 +88,7 @@ class KafkaListenerIT {
     }
 
     private static KafkaListeners bind(ListenerLimits limits) throws IOException {
-        return KafkaListeners.bind(List.of(ListenerSettings.plaintext("127.0.0.1", 0)), limits);
+        return KafkaListeners.bind(List.of(Plaintext.listener("127.0.0.1", 0)), limits);
     }
 
     @BeforeEach
@@ -140,13 +140,9 @@ class KafkaListenerIT {
     void countsConnectionsOfAllListenersTogether() throws Exception {
         // Given
         var settings = List.of(
-                ListenerSettings.plaintext("127.0.0.1", 0),
+                Plaintext.listener("127.0.0.1", 0),
                 new ListenerSettings(
-                        "other",
-                        "127.0.0.1",
-                        0,
-                        ListenerSecurity.PLAINTEXT,
-                        new AnonymousClients(InstantSource.system())));
+                        "other", "127.0.0.1", 0, Plaintext.SECURITY, new AnonymousClients(InstantSource.system())));
         try (var both = KafkaListeners.bind(settings, limits(4, Duration.ofSeconds(30), 1))) {
             both.start(new ApiRegistry(List.of(
                     new Pending<InitProducerIdRequest>(ApiKeys.INIT_PRODUCER_ID, true, waiting),
