@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
 
 /**
@@ -13,6 +14,13 @@ import org.apache.kafka.common.requests.RequestContext;
  */
 public record SimpleHandler<T extends AbstractRequest>(
         ApiKeys key, BiFunction<RequestContext, T, CompletableFuture<Reply>> function) implements ApiHandler<T> {
+
+    /** For a function that always has a response. */
+    public static <T extends AbstractRequest> SimpleHandler<T> responding(
+            ApiKeys key, BiFunction<RequestContext, T, CompletableFuture<? extends AbstractResponse>> function) {
+        return new SimpleHandler<>(
+                key, (context, request) -> function.apply(context, request).thenApply(Reply::of));
+    }
 
     @Override
     public CompletableFuture<Reply> handle(RequestContext context, T request) {

@@ -4,7 +4,6 @@ import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.AuthorizedOperations;
 import io.takhin.daemon.kafka.api.ClientPattern;
 import io.takhin.daemon.kafka.api.SimpleHandler;
-import io.takhin.daemon.kafka.coordinator.PassThroughHandler;
 import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.port.ClusterState;
 import java.util.List;
@@ -60,7 +59,7 @@ public final class ConsumerGroupHandlers {
         var growth = new ConsumerGroupGrowth(backend, groups.sizes());
         var offsets = new OffsetHandlers(backend, coordinator, growth);
         return List.of(
-                new PassThroughHandler<JoinGroupRequest>(
+                SimpleHandler.<JoinGroupRequest>responding(
                         ApiKeys.JOIN_GROUP,
                         new LimitedJoins(
                                 (context, request) -> growth.join(
@@ -71,7 +70,7 @@ public final class ConsumerGroupHandlers {
                                 MemoryShare.KAFKA_REQUESTS.of(
                                                 Runtime.getRuntime().maxMemory())
                                         / PENDING_JOINS_SHARE)),
-                new PassThroughHandler<SyncGroupRequest>(ApiKeys.SYNC_GROUP, (context, request) -> {
+                SimpleHandler.<SyncGroupRequest>responding(ApiKeys.SYNC_GROUP, (context, request) -> {
                     var reply = growth.sync(
                                     request.data(), () -> coordinator.syncGroup(context, request.data(), buffers))
                             .thenApply(answer -> new SyncGroupResponse(translateError(answer)));
@@ -79,16 +78,16 @@ public final class ConsumerGroupHandlers {
                             ? reply
                             : reply.completeOnTimeout(rejoin(), ASSIGNMENT_TIMEOUT_S, TimeUnit.SECONDS);
                 }),
-                new PassThroughHandler<HeartbeatRequest>(
+                SimpleHandler.<HeartbeatRequest>responding(
                         ApiKeys.HEARTBEAT,
                         (context, request) ->
                                 coordinator.heartbeat(context, request.data()).thenApply(HeartbeatResponse::new)),
-                new PassThroughHandler<LeaveGroupRequest>(
+                SimpleHandler.<LeaveGroupRequest>responding(
                         ApiKeys.LEAVE_GROUP,
                         (context, request) -> coordinator
                                 .leaveGroup(context, request.normalizedData())
                                 .thenApply(data -> new LeaveGroupResponse(data, request.version()))),
-                new PassThroughHandler<ConsumerGroupHeartbeatRequest>(
+                SimpleHandler.<ConsumerGroupHeartbeatRequest>responding(
                         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                         (context, request) -> hasTooLargePattern(request)
                                 ? CompletableFuture.completedFuture(
@@ -97,13 +96,13 @@ public final class ConsumerGroupHandlers {
                                                 request.data(),
                                                 () -> coordinator.consumerGroupHeartbeat(context, request.data()))
                                         .thenApply(ConsumerGroupHeartbeatResponse::new)),
-                new PassThroughHandler<DeleteGroupsRequest>(
+                SimpleHandler.<DeleteGroupsRequest>responding(
                         ApiKeys.DELETE_GROUPS,
                         (context, request) -> coordinator
                                 .deleteGroups(context, request.data().groupsNames(), buffers)
                                 .thenApply(results ->
                                         new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results)))),
-                new PassThroughHandler<ListGroupsRequest>(
+                SimpleHandler.<ListGroupsRequest>responding(
                         ApiKeys.LIST_GROUPS,
                         (context, request) -> groups.topic().state().isEmpty()
                                 ? CompletableFuture.completedFuture(
@@ -111,9 +110,9 @@ public final class ConsumerGroupHandlers {
                                 : coordinator
                                         .listGroups(context, request.data())
                                         .thenApply(ListGroupsResponse::new)),
-                new PassThroughHandler<DescribeGroupsRequest>(
+                SimpleHandler.<DescribeGroupsRequest>responding(
                         ApiKeys.DESCRIBE_GROUPS, (context, request) -> describe(coordinator, context, request)),
-                new PassThroughHandler<ConsumerGroupDescribeRequest>(
+                SimpleHandler.<ConsumerGroupDescribeRequest>responding(
                         ApiKeys.CONSUMER_GROUP_DESCRIBE, (context, request) -> describe(coordinator, context, request)),
                 new SimpleHandler<>(ApiKeys.OFFSET_COMMIT, offsets::commit),
                 new SimpleHandler<>(ApiKeys.OFFSET_FETCH, offsets::fetch),

@@ -1,9 +1,9 @@
 package io.takhin.daemon.kafka.group;
 
 import io.takhin.common.config.Limit;
-import io.takhin.daemon.kafka.coordinator.PassThroughHandler.Service;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.JoinGroupRequest;
@@ -14,7 +14,8 @@ import org.apache.kafka.common.requests.RequestContext;
  * for other members, for as long as a member's rebalance timeout, and sends all of it to the group's leader.
  * Thread-safe.
  */
-final class LimitedJoins implements Service<JoinGroupRequest> {
+final class LimitedJoins
+        implements BiFunction<RequestContext, JoinGroupRequest, CompletableFuture<? extends AbstractResponse>> {
 
     /** A larger member can't be stored: the record of a group has the metadata of all its members. */
     @Limit(of = "Metadata of a member of a consumer group", value = "refused with INVALID_REQUEST")
@@ -27,7 +28,8 @@ final class LimitedJoins implements Service<JoinGroupRequest> {
     /** Members with less metadata are never refused. */
     private static final int SMALL_BYTES = 64 << 10;
 
-    private final Service<JoinGroupRequest> coordinator;
+    private final BiFunction<RequestContext, JoinGroupRequest, CompletableFuture<? extends AbstractResponse>>
+            coordinator;
     private final long pendingBytesMax;
     private final AtomicLong pendingBytes = new AtomicLong();
 
@@ -37,13 +39,15 @@ final class LimitedJoins implements Service<JoinGroupRequest> {
      * @param pendingBytesMax maximum size of the metadata in all pending requests; further large members are refused
      *     with COORDINATOR_NOT_AVAILABLE, after which clients try again
      */
-    LimitedJoins(Service<JoinGroupRequest> coordinator, long pendingBytesMax) {
+    LimitedJoins(
+            BiFunction<RequestContext, JoinGroupRequest, CompletableFuture<? extends AbstractResponse>> coordinator,
+            long pendingBytesMax) {
         this.coordinator = coordinator;
         this.pendingBytesMax = pendingBytesMax;
     }
 
     @Override
-    public CompletableFuture<? extends AbstractResponse> answer(RequestContext context, JoinGroupRequest request) {
+    public CompletableFuture<? extends AbstractResponse> apply(RequestContext context, JoinGroupRequest request) {
         if (request.data().protocols().size() > PROTOCOLS_MAX) {
             return refuse(request, Errors.INVALID_REQUEST);
         }
@@ -58,7 +62,7 @@ final class LimitedJoins implements Service<JoinGroupRequest> {
             return refuse(request, Errors.COORDINATOR_NOT_AVAILABLE);
         }
         long added = bytes;
-        var answer = coordinator.answer(context, request);
+        var answer = coordinator.apply(context, request);
         pendingBytes.addAndGet(added);
         var _ = answer.whenComplete((_, _) -> pendingBytes.addAndGet(-added));
         // A copy, which is cancelled when the client disconnects: the coordinator still has the member then.

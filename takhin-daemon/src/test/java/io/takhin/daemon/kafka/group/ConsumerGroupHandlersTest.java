@@ -66,7 +66,7 @@ class ConsumerGroupHandlersTest {
                 },
                 300_000);
         IntFunction<Errors> refusal = bytes -> {
-            var answer = joins.answer(CONTEXT, join(bytes));
+            var answer = joins.apply(CONTEXT, join(bytes));
             return answer.isDone()
                     ? answer.join().errorCounts().keySet().iterator().next()
                     : Errors.NONE;
@@ -94,7 +94,7 @@ class ConsumerGroupHandlersTest {
         var joins = new LimitedJoins((_, _) -> new CompletableFuture<>(), 1);
 
         // When
-        var answer = joins.answer(CONTEXT, request).join();
+        var answer = joins.apply(CONTEXT, request).join();
 
         // Then
         assertEquals(Set.of(Errors.INVALID_REQUEST), answer.errorCounts().keySet());
