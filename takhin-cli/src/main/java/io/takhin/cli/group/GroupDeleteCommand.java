@@ -6,6 +6,7 @@ import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Deletion;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -43,7 +44,7 @@ public final class GroupDeleteCommand implements Command {
                 .details("Asks for confirmation unless --yes is given. Refuses a group that has members. If its"
                         + " consumers return, they start where their auto.offset.reset says.")
                 .arguments(GROUPS)
-                .options(IF_EXISTS, GroupOptions.DRY_RUN)
+                .options(IF_EXISTS, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin group delete billing", "asks for confirmation")
                 .example("takhin group delete billing test --if-exists --yes", "in a script")
@@ -60,7 +61,7 @@ public final class GroupDeleteCommand implements Command {
                         GroupDeleteCommand::question,
                         VIEW,
                         "group")
-                .run(invocation, invocation.get(GroupOptions.DRY_RUN));
+                .run(invocation, invocation.get(DryRun.OPTION));
     }
 
     private static Optional<String> question(GroupDelete.Reply plan) {
@@ -96,7 +97,7 @@ public final class GroupDeleteCommand implements Command {
                     + group.error().message();
         }
         return group.change() == Change.DELETED
-                ? GroupOptions.verb(dryRun, "deleted", "delete") + " consumer group " + group.name()
+                ? DryRun.verb(dryRun, "deleted", "delete") + " consumer group " + group.name()
                 : "unchanged: consumer group " + group.name() + " does not exist";
     }
 }

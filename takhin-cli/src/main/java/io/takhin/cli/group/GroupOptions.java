@@ -11,18 +11,10 @@ final class GroupOptions {
 
     static final Argument<String> GROUP = Argument.one("GROUP", "the group's name", Completes.GROUP, Values::text);
 
-    static final Option<Boolean> DRY_RUN =
-            Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
-
     private GroupOptions() {}
 
     /** Topics by name. */
     static Option<List<String>> topics(String help) {
         return Option.list("-t, --topic", "TOPIC", help, Values::topic).completing(Completes.TOPIC);
-    }
-
-    /** The verb for the result, in a dry run with "would". */
-    static String verb(boolean dryRun, String done, String wouldDo) {
-        return dryRun ? "dry run: would " + wouldDo : done;
     }
 }

@@ -3,6 +3,7 @@ package io.takhin.cli.group;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -58,7 +59,7 @@ public final class GroupSeekCommand implements Command {
                         + " the existing records becomes the nearest one inside.")
                 .details("With -t a group that does not exist is created, so that its consumers start there.")
                 .arguments(GroupOptions.GROUP)
-                .options(TO, TOPICS, PARTITIONS, GroupOptions.DRY_RUN)
+                .options(TO, TOPICS, PARTITIONS, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin group seek billing --to start --dry-run", "the lag if it read everything again")
                 .example("takhin group seek billing --to @2026-01-31T00:00:00Z -t orders", "one topic, from a time on")
@@ -73,7 +74,7 @@ public final class GroupSeekCommand implements Command {
                 invocation.get(TOPICS),
                 invocation.get(PARTITIONS),
                 invocation.get(TO).apply(invocation.console().clock()),
-                invocation.get(GroupOptions.DRY_RUN));
+                invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, AdminMethods.GROUP_SEEK, request));
     }
 
@@ -82,7 +83,7 @@ public final class GroupSeekCommand implements Command {
                 .filter(partition -> partition.before() == null || partition.before() != partition.after())
                 .count();
         boolean created = reply.change() == Change.CREATED;
-        var verb = GroupOptions.verb(reply.dryRun(), created ? "created" : "moved", created ? "create" : "move");
+        var verb = DryRun.verb(reply.dryRun(), created ? "created" : "moved", created ? "create" : "move");
         var line = reply.change() == Change.UNCHANGED
                 ? "unchanged: consumer group " + reply.name() + " is already there"
                 : verb + " consumer group " + reply.name() + (created ? " with offsets in " : " in ")

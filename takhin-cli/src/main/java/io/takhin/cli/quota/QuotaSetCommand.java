@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -50,8 +51,6 @@ public final class QuotaSetCommand implements Command {
             "IP",
             "for connections from this IP address; * for those without their own quota",
             Values::text);
-    private static final Option<Boolean> DRY_RUN =
-            Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
 
     private final Clients clients;
 
@@ -69,7 +68,7 @@ public final class QuotaSetCommand implements Command {
                 .details("Of the quotas of a client the most specific one applies: that of its user and client id, then"
                         + " of its user, then of its client id.")
                 .arguments(LIMITS)
-                .options(USER, CLIENT, ADDRESS, DRY_RUN)
+                .options(USER, CLIENT, ADDRESS, DryRun.OPTION)
                 .exits(ExitCode.NO_LEADER)
                 .example("takhin quota set --user shop producer_byte_rate=10MiB", "10 MiB per second and node")
                 .example("takhin quota set --user '*' request_percentage=50", "every user without their own quota")
@@ -99,7 +98,7 @@ public final class QuotaSetCommand implements Command {
                 clients.call(
                         invocation,
                         SecurityMethods.QUOTA_ALTER,
-                        new QuotaAlter.Request(quota, remove, invocation.get(DRY_RUN))));
+                        new QuotaAlter.Request(quota, remove, invocation.get(DryRun.OPTION))));
     }
 
     private static Limit limit(String word) {

@@ -1,5 +1,6 @@
 package io.takhin.cli.quota;
 
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.View;
@@ -38,8 +39,8 @@ final class QuotaViews {
             return "unchanged: already in the requested state";
         }
         boolean deleted = reply.change() == Change.DELETED;
-        return (reply.dryRun() ? "dry run: would be " : "") + (deleted ? "deleted" : "changed") + ": quota of "
-                + clients(reply.quota()) + (deleted ? "" : ": " + limits(reply.quota()));
+        return DryRun.done(reply.dryRun(), deleted ? "deleted" : "changed") + ": quota of " + clients(reply.quota())
+                + (deleted ? "" : ": " + limits(reply.quota()));
     }
 
     private static String text(@Nullable String name) {

@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -65,7 +66,7 @@ public final class AclPutCommand implements Command {
                                 : "A denial takes precedence over all other entries, except for superusers.")
                 .details("Entries have an effect only while permissions are enforced: see takhin security status.")
                 .arguments(USER, OPERATIONS, RESOURCE)
-                .options(TYPE, PREFIX, HOST, REMOVE, SecurityOptions.DRY_RUN)
+                .options(TYPE, PREFIX, HOST, REMOVE, DryRun.OPTION)
                 .exits(ExitCode.NO_LEADER)
                 .example(
                         "takhin acl " + Values.name(permission) + " alice read,write orders- --prefix",
@@ -84,7 +85,7 @@ public final class AclPutCommand implements Command {
                 .toList();
         boolean remove = invocation.get(REMOVE);
         var request = new AclAlter.Request(
-                remove ? List.of() : acls, remove ? acls : List.of(), invocation.get(SecurityOptions.DRY_RUN));
+                remove ? List.of() : acls, remove ? acls : List.of(), invocation.get(DryRun.OPTION));
         invocation.print(AclViews.ALTERED, clients.call(invocation, SecurityMethods.ACL_ALTER, request));
     }
 

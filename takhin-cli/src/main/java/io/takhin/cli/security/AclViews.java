@@ -1,5 +1,6 @@
 package io.takhin.cli.security;
 
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Table;
@@ -38,10 +39,8 @@ public final class AclViews {
             return List.of(new Block.Line("unchanged: already in the requested state"));
         }
         return Stream.concat(
-                        reply.added().stream()
-                                .map(acl -> SecurityOptions.done(reply.dryRun(), "added") + ": " + acl.text()),
-                        reply.removed().stream()
-                                .map(acl -> SecurityOptions.done(reply.dryRun(), "removed") + ": " + acl.text()))
+                        reply.added().stream().map(acl -> DryRun.done(reply.dryRun(), "added") + ": " + acl.text()),
+                        reply.removed().stream().map(acl -> DryRun.done(reply.dryRun(), "removed") + ": " + acl.text()))
                 .<Block>map(Block.Line::new)
                 .toList();
     }

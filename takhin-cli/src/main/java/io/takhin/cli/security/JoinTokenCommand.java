@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
@@ -27,7 +28,7 @@ public final class JoinTokenCommand implements Command {
             reply -> List.of(Integer.toString(reply.nodeId())),
             (reply, wide) -> List.of(new Block.Line(
                     reply.token().isEmpty()
-                            ? SecurityOptions.done(true, "created") + ": token for node " + reply.nodeId()
+                            ? DryRun.done(true, "created") + ": token for node " + reply.nodeId()
                             : reply.token())));
 
     private final Clients clients;
@@ -44,7 +45,7 @@ public final class JoinTokenCommand implements Command {
                         + " takhin serve --id ID --raft HOST:PORT --join-file FILE. The cluster then adds the node by"
                         + " itself.")
                 .arguments(ID)
-                .options(SecurityOptions.DRY_RUN)
+                .options(DryRun.OPTION)
                 .exits(ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin security join-token 4 > join", "copy the file to the new machine")
                 .output(JoinTokenCreate.Reply.class)
@@ -53,7 +54,7 @@ public final class JoinTokenCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        boolean dryRun = invocation.get(SecurityOptions.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         var request = new JoinTokenCreate.Request(invocation.get(ID), dryRun);
         var reply = clients.call(invocation, SecurityMethods.JOIN_TOKEN, request);
         if (!dryRun) {

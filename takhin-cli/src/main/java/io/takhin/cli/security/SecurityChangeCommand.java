@@ -4,6 +4,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -103,7 +104,7 @@ public final class SecurityChangeCommand implements Command {
                         .details("--dry-run shows the remaining steps, and the clients that sent requests without a"
                                 + " login in the last 24 hours. Their requests are refused once permissions are"
                                 + " enforced, unless an ACL allows them to User:*.")
-                        .options(UNTIL, SecurityOptions.DRY_RUN)
+                        .options(UNTIL, DryRun.OPTION)
                         .exits(ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                         .example("takhin security close --dry-run", "show the clients without a login")
                         .example("takhin security close --until log", "only log requests that would be refused")
@@ -114,7 +115,7 @@ public final class SecurityChangeCommand implements Command {
                         .details("All clients then have all permissions. Users and ACLs are kept for the next takhin"
                                 + " security close; TLS between nodes stays on. Asks for confirmation unless"
                                 + " --yes is given.")
-                        .options(SecurityOptions.DRY_RUN)
+                        .options(DryRun.OPTION)
                         .exits(ExitCode.REFUSED, ExitCode.NO_LEADER)
                         .example("takhin security open", "undo takhin security close")
                         .output(Result.class)
@@ -124,7 +125,7 @@ public final class SecurityChangeCommand implements Command {
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var results = new ArrayList<StepResult>();
-        boolean dryRun = invocation.get(SecurityOptions.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         if (closes) {
             var until = invocation.get(UNTIL);
             if (dryRun) {

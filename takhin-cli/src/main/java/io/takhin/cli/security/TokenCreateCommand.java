@@ -3,6 +3,7 @@ package io.takhin.cli.security;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -27,7 +28,7 @@ public final class TokenCreateCommand implements Command {
             reply -> List.of(reply.id()),
             (reply, wide) -> List.of(new Block.Line(
                     reply.token().isEmpty()
-                            ? SecurityOptions.done(true, "created") + ": token of " + reply.user()
+                            ? DryRun.done(true, "created") + ": token of " + reply.user()
                             : reply.token())));
 
     private final Clients clients;
@@ -41,7 +42,7 @@ public final class TokenCreateCommand implements Command {
     public Description description() {
         return Description.of("token create", "create a token for scripts")
                 .details("Prints the token, which can't be shown again. Scripts set TAKHIN_TOKEN_FILE to its file.")
-                .options(USER, TTL, SecurityOptions.DRY_RUN)
+                .options(USER, TTL, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER)
                 .example("takhin token create --user backup > backup.token", "for a script")
                 .output(TokenCreate.Reply.class)
@@ -50,7 +51,7 @@ public final class TokenCreateCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        boolean dryRun = invocation.get(SecurityOptions.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         var request = new TokenCreate.Request(
                 invocation.get(USER), invocation.get(TTL).toMillis(), dryRun);
         var reply = clients.call(invocation, SecurityMethods.TOKEN_CREATE, request);

@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
@@ -23,8 +24,8 @@ public final class TokenRevokeCommand implements Command {
 
     private static final View<TokenRevoke.Reply> VIEW = View.of(
             reply -> List.of(reply.id()),
-            (reply, wide) -> List.of(new Block.Line(SecurityOptions.done(reply.dryRun(), "revoked") + ": token "
-                    + reply.id() + " of " + reply.user())));
+            (reply, wide) -> List.of(new Block.Line(
+                    DryRun.done(reply.dryRun(), "revoked") + ": token " + reply.id() + " of " + reply.user())));
 
     private final Clients clients;
 
@@ -37,7 +38,7 @@ public final class TokenRevokeCommand implements Command {
     public Description description() {
         return Description.of("token revoke", "revoke a token immediately")
                 .arguments(ID)
-                .options(SecurityOptions.DRY_RUN)
+                .options(DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER)
                 .example("takhin token revoke 5f2c8e1a9b07", "after a leak")
                 .output(TokenRevoke.Reply.class)
@@ -46,7 +47,7 @@ public final class TokenRevokeCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var request = new TokenRevoke.Request(invocation.get(ID), invocation.get(SecurityOptions.DRY_RUN));
+        var request = new TokenRevoke.Request(invocation.get(ID), invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, SecurityMethods.TOKEN_REVOKE, request));
     }
 }

@@ -4,6 +4,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -44,7 +45,7 @@ public final class UserAlterCommand implements Command {
                 .details("Takes effect at once, also for open connections. To change the password, use"
                         + " takhin user passwd.")
                 .arguments(SecurityOptions.USER)
-                .options(SUPER, SecurityOptions.DRY_RUN)
+                .options(SUPER, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER)
                 .example("takhin user alter alice --super yes", "make alice a superuser")
                 .output(UserPut.Reply.class)
@@ -58,13 +59,13 @@ public final class UserAlterCommand implements Command {
                 null,
                 invocation.get(SUPER) == Answer.YES,
                 UserPut.Before.EXISTING,
-                invocation.get(SecurityOptions.DRY_RUN));
+                invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, SecurityMethods.USER_PUT, request));
     }
 
     private static String line(UserPut.Reply reply) {
         return reply.change() == Change.UNCHANGED
                 ? "unchanged: already in the requested state"
-                : SecurityOptions.done(reply.dryRun(), "changed") + ": permissions of " + reply.name();
+                : DryRun.done(reply.dryRun(), "changed") + ": permissions of " + reply.name();
     }
 }

@@ -3,6 +3,7 @@ package io.takhin.cli.security;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -34,7 +35,7 @@ public final class UserDeleteCommand implements Command {
         return Description.of("user delete", "delete a user and close its connections")
                 .details("Asks for confirmation unless --yes is given. The user's ACLs are kept: see takhin acl list.")
                 .arguments(SecurityOptions.USER)
-                .options(IF_EXISTS, SecurityOptions.DRY_RUN)
+                .options(IF_EXISTS, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin user delete alice", "asks for confirmation")
                 .output(UserDelete.Reply.class)
@@ -44,7 +45,7 @@ public final class UserDeleteCommand implements Command {
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var user = invocation.get(SecurityOptions.USER);
-        boolean dryRun = invocation.get(SecurityOptions.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         if (!dryRun) {
             invocation.confirm("Delete user " + user + " and close its connections?");
         }
@@ -54,7 +55,7 @@ public final class UserDeleteCommand implements Command {
 
     private static String line(UserDelete.Reply reply) {
         return reply.change() == Change.DELETED
-                ? SecurityOptions.done(reply.dryRun(), "deleted") + ": user " + reply.name()
+                ? DryRun.done(reply.dryRun(), "deleted") + ": user " + reply.name()
                 : "unchanged: user " + reply.name() + " does not exist";
     }
 }

@@ -3,6 +3,7 @@ package io.takhin.cli.security;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -48,7 +49,7 @@ public final class UserPutCommand implements Command {
                                 + " passwords, only keys that verify them. Creating the same user again with the same"
                                 + " password changes nothing.")
                         .arguments(SecurityOptions.USER)
-                        .options(SUPER, Secrets.PASSWORD_FILE, SecurityOptions.DRY_RUN)
+                        .options(SUPER, Secrets.PASSWORD_FILE, DryRun.OPTION)
                         .exits(ExitCode.CONFLICT, ExitCode.NO_LEADER)
                         .example("takhin user create alice", "asks for a password")
                         .example("takhin user create ops --super", "a user with all permissions")
@@ -60,11 +61,7 @@ public final class UserPutCommand implements Command {
                                 + " ends the user's logins and tokens. Users need the current password to"
                                 + " change their own. To replace a lost one, run the command with sudo on a node.")
                         .arguments(SecurityOptions.USER)
-                        .options(
-                                Secrets.PASSWORD_FILE,
-                                Secrets.CURRENT_PASSWORD_FILE,
-                                KEEP_TOKENS,
-                                SecurityOptions.DRY_RUN)
+                        .options(Secrets.PASSWORD_FILE, Secrets.CURRENT_PASSWORD_FILE, KEEP_TOKENS, DryRun.OPTION)
                         .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER)
                         .example("takhin user passwd alice", "asks for the new password")
                         .output(UserPut.Reply.class)
@@ -82,7 +79,7 @@ public final class UserPutCommand implements Command {
                 Secrets.password(invocation, terminals, true),
                 invocation.get(SUPER),
                 UserPut.Before.MISSING,
-                invocation.get(SecurityOptions.DRY_RUN));
+                invocation.get(DryRun.OPTION));
         return clients.call(invocation, SecurityMethods.USER_PUT, request);
     }
 
@@ -107,7 +104,7 @@ public final class UserPutCommand implements Command {
                 password,
                 null,
                 UserPut.Before.EXISTING,
-                invocation.get(SecurityOptions.DRY_RUN),
+                invocation.get(DryRun.OPTION),
                 current,
                 invocation.get(KEEP_TOKENS) ? true : null);
         return clients.call(invocation, SecurityMethods.USER_PUT, request);
@@ -115,8 +112,8 @@ public final class UserPutCommand implements Command {
 
     private static String line(UserPut.Reply reply) {
         return switch (reply.change()) {
-            case CREATED -> SecurityOptions.done(reply.dryRun(), "created") + ": user " + reply.name();
-            case CHANGED, DELETED -> SecurityOptions.done(reply.dryRun(), "changed") + ": password of " + reply.name();
+            case CREATED -> DryRun.done(reply.dryRun(), "created") + ": user " + reply.name();
+            case CHANGED, DELETED -> DryRun.done(reply.dryRun(), "changed") + ": password of " + reply.name();
             case UNCHANGED -> "unchanged: user " + reply.name() + " already has this password";
         };
     }

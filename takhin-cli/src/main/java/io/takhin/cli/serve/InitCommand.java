@@ -2,6 +2,7 @@ package io.takhin.cli.serve;
 
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -62,7 +63,7 @@ public final class InitCommand implements Command {
                         + " configs of a node without consensus are kept; stop the node first. After an"
                         + " interruption, run the command again. Until it succeeds, the node can be started as"
                         + " before.")
-                .options(CLUSTER_ID, CONFIG, ID, DATA_DIR, RAFT, CONVERT, DirectoryChange.DRY_RUN)
+                .options(CLUSTER_ID, CONFIG, ID, DATA_DIR, RAFT, CONVERT, DryRun.OFFLINE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED)
                 .example(
                         "takhin init --id 1 --data-dir /var/lib/takhin --raft db1:7000",
@@ -80,7 +81,7 @@ public final class InitCommand implements Command {
         for (var option : List.of(ID, DATA_DIR, RAFT)) {
             invocation.get(option).ifPresent(value -> flags.put(option.name(), value));
         }
-        boolean dryRun = invocation.get(DirectoryChange.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OFFLINE);
         var prepared = DirectoryInit.prepare(
                 invocation.get(CONFIG),
                 flags,

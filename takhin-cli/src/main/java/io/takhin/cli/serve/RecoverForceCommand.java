@@ -2,6 +2,7 @@ package io.takhin.cli.serve;
 
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -44,7 +45,7 @@ public final class RecoverForceCommand implements Command {
                         + " for the cluster's id; elsewhere pass --confirm-cluster ID; --yes is not enough."
                         + " It is refused while other nodes run. Then start the node, reset the others with"
                         + " \"takhin server reset --force\" and add them again.")
-                .options(DATA_DIR, DirectoryChange.DRY_RUN)
+                .options(DATA_DIR, DryRun.OFFLINE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED)
                 .example(
                         "sudo -u takhin takhin recover force --data-dir /var/lib/takhin",
@@ -57,32 +58,21 @@ public final class RecoverForceCommand implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var directory = invocation.get(DATA_DIR);
         var node = DirectoryRecovery.inspect(List.of(directory)).nodes().getFirst();
-        var backup = new DirectoryChange<Path>() {
-            @Override
-            public Path apply(boolean dryRun) throws IOException {
-                return DirectoryRecovery.force(directory, dryRun);
-            }
-
-            @Override
-            public boolean due(Path checked) {
-                return true;
-            }
-
-            @Override
-            public void confirm() throws InterruptedException {
-                ClusterConfirmation.require(
-                        invocation,
-                        "Node " + node.nodeId()
-                                + " becomes the only voter of its cluster. Data that it does not have is"
-                                + " lost, and the other nodes must be reset before they can be used again.",
-                        node.clusterId(),
-                        directory);
-            }
-        }.run(invocation);
+        var backup = DirectoryRecovery.force(directory, true);
+        if (!invocation.get(DryRun.OFFLINE)) {
+            ClusterConfirmation.require(
+                    invocation,
+                    "Node " + node.nodeId()
+                            + " becomes the only voter of its cluster. Data that it does not have is"
+                            + " lost, and the other nodes must be reset before they can be used again.",
+                    node.clusterId(),
+                    directory);
+            backup = DirectoryRecovery.force(directory, false);
+        }
         invocation.print(
                 VIEW,
                 new Result(
-                        invocation.get(DirectoryChange.DRY_RUN),
+                        invocation.get(DryRun.OFFLINE),
                         String.valueOf(node.nodeId()),
                         node.clusterId(),
                         backup.toString()));

@@ -2,6 +2,7 @@ package io.takhin.cli.serve;
 
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -40,7 +41,7 @@ public final class ServerResetCommand implements Command {
                         + " a directory in use by a process, and one whose node was not removed from its cluster"
                         + " unless --force is given. Then another node of the cluster must run that has all of its"
                         + " records.")
-                .options(DATA_DIR, FORCE, DirectoryChange.DRY_RUN)
+                .options(DATA_DIR, FORCE, DryRun.OFFLINE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED)
                 .example("takhin server reset --data-dir /var/lib/takhin", "after takhin remove-server")
                 .output(Result.class)
@@ -51,22 +52,11 @@ public final class ServerResetCommand implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var directory = invocation.get(DATA_DIR);
         boolean force = invocation.get(FORCE);
-        boolean changed = new DirectoryChange<Boolean>() {
-            @Override
-            public Boolean apply(boolean dryRun) throws IOException {
-                return DirectoryReset.reset(directory, force, dryRun);
-            }
-
-            @Override
-            public boolean due(Boolean checked) {
-                return checked;
-            }
-
-            @Override
-            public void confirm() throws InterruptedException {
-                invocation.confirm("Delete the data of the node in " + directory + "? This can't be undone.");
-            }
-        }.run(invocation);
-        invocation.print(VIEW, new Result(invocation.get(DirectoryChange.DRY_RUN), changed, directory.toString()));
+        boolean changed = DirectoryReset.reset(directory, force, true);
+        if (changed && !invocation.get(DryRun.OFFLINE)) {
+            invocation.confirm("Delete the data of the node in " + directory + "? This can't be undone.");
+            changed = DirectoryReset.reset(directory, force, false);
+        }
+        invocation.print(VIEW, new Result(invocation.get(DryRun.OFFLINE), changed, directory.toString()));
     }
 }

@@ -3,6 +3,7 @@ package io.takhin.cli.topic;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -38,7 +39,7 @@ public final class TopicAddPartitionsCommand implements Command {
                 .details("--total is the number afterwards, so the command can be repeated safely. Partitions can't"
                         + " be removed. New records with a key may go to another partition than earlier ones.")
                 .arguments(TopicOptions.TOPIC)
-                .options(TOTAL, TopicOptions.DRY_RUN)
+                .options(TOTAL, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.NO_LEADER)
                 .example("takhin topic add-partitions orders --total 24", "grow to 24 partitions")
                 .output(TopicAddPartitions.Reply.class)
@@ -48,7 +49,7 @@ public final class TopicAddPartitionsCommand implements Command {
     @Override
     public void run(Invocation invocation) throws IOException {
         var request = new TopicAddPartitions.Request(
-                invocation.get(TopicOptions.TOPIC), invocation.get(TOTAL), invocation.get(TopicOptions.DRY_RUN));
+                invocation.get(TopicOptions.TOPIC), invocation.get(TOTAL), invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, AdminMethods.TOPIC_ADD_PARTITIONS, request));
     }
 
@@ -57,7 +58,7 @@ public final class TopicAddPartitionsCommand implements Command {
             var has = Text.count(reply.after(), "partition");
             return List.of(new Block.Line("unchanged: topic " + reply.name() + " already has " + has));
         }
-        var verb = TopicOptions.verb(reply.dryRun(), "changed", "change");
+        var verb = DryRun.verb(reply.dryRun(), "changed", "change");
         return List.of(new Block.Line(verb + " topic " + reply.name() + " from " + reply.before() + " to "
                 + Text.count(reply.after(), "partition")));
     }

@@ -3,6 +3,7 @@ package io.takhin.cli.topic;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -58,7 +59,7 @@ public final class TopicAlterCommand implements Command {
         return Description.of("topic alter", "change the configs of a topic")
                 .details("Either all changes are made or none.")
                 .arguments(TopicOptions.TOPIC)
-                .options(SET, SET_ALIAS, REMOVE, TopicOptions.DRY_RUN)
+                .options(SET, SET_ALIAS, REMOVE, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.NO_LEADER)
                 .example("takhin topic alter orders -c retention.ms=86400000", "keep records for a day")
                 .example("takhin topic alter orders --remove retention.ms --dry-run", "what would change")
@@ -79,8 +80,8 @@ public final class TopicAlterCommand implements Command {
         if (set.isEmpty() && remove.isEmpty()) {
             throw TakhinException.of(ErrorCode.USAGE, "no change given: add --config NAME=VALUE or --remove NAME");
         }
-        var request = new TopicAlter.Request(
-                invocation.get(TopicOptions.TOPIC), set, remove, invocation.get(TopicOptions.DRY_RUN));
+        var request =
+                new TopicAlter.Request(invocation.get(TopicOptions.TOPIC), set, remove, invocation.get(DryRun.OPTION));
         try {
             invocation.print(VIEW, clients.call(invocation, AdminMethods.TOPIC_ALTER, request));
         } catch (TakhinException e) {
@@ -94,7 +95,7 @@ public final class TopicAlterCommand implements Command {
             return List.of(new Block.Line("unchanged: topic " + reply.name() + " already has these configs"));
         }
         return List.of(
-                new Block.Line(TopicOptions.verb(reply.dryRun(), "changed", "change") + " topic " + reply.name()),
+                new Block.Line(DryRun.verb(reply.dryRun(), "changed", "change") + " topic " + reply.name()),
                 TABLE.grid(reply.configs(), wide));
     }
 }

@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -65,7 +66,7 @@ public final class TopicCreateCommand implements Command {
                         + " topic it prints \"unchanged\" and exits 0; otherwise it prints the differences and"
                         + " exits 4.")
                 .arguments(TOPICS)
-                .options(PARTITIONS, REPLICATION, CONFIG, IF_NOT_EXISTS, NO_WAIT, TopicOptions.DRY_RUN)
+                .options(PARTITIONS, REPLICATION, CONFIG, IF_NOT_EXISTS, NO_WAIT, DryRun.OPTION)
                 .exits(ExitCode.CONFLICT, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin topic create orders --partitions 12", "twelve partitions")
                 .example(
@@ -84,7 +85,7 @@ public final class TopicCreateCommand implements Command {
                     invocation.get(TOPICS),
                     VIEW,
                     Created::new,
-                    reply -> reply.change() != Change.UNCHANGED && !invocation.get(TopicOptions.DRY_RUN),
+                    reply -> reply.change() != Change.UNCHANGED && !invocation.get(DryRun.OPTION),
                     name -> client.call(
                             AdminMethods.TOPIC_CREATE,
                             request(invocation, name, configs),
@@ -102,7 +103,7 @@ public final class TopicCreateCommand implements Command {
                 configs,
                 invocation.get(IF_NOT_EXISTS),
                 invocation.get(NO_WAIT),
-                invocation.get(TopicOptions.DRY_RUN));
+                invocation.get(DryRun.OPTION));
     }
 
     private static Map<String, String> configs(List<Map.Entry<String, String>> pairs) {
@@ -120,7 +121,7 @@ public final class TopicCreateCommand implements Command {
         var shape = Text.count(topic.partitions(), "partition") + ", replication factor " + topic.replicationFactor();
         var line = reply.change() == Change.UNCHANGED
                 ? "unchanged: topic " + topic.name() + " already exists (" + shape + ")"
-                : TopicOptions.verb(reply.dryRun(), "created", "create") + " topic " + topic.name() + " (" + shape
+                : DryRun.verb(reply.dryRun(), "created", "create") + " topic " + topic.name() + " (" + shape
                         + (wide && !topic.id().isEmpty() ? ", id " + topic.id() : "") + ")";
         return List.of(new Block.Line(line));
     }

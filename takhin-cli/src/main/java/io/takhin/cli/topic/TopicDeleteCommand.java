@@ -6,6 +6,7 @@ import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Deletion;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -49,7 +50,7 @@ public final class TopicDeleteCommand implements Command {
                 .details("Shows what would be lost and asks for confirmation unless --yes is given. A deleted topic"
                         + " can't be restored.")
                 .arguments(TOPICS)
-                .options(IF_EXISTS, TopicOptions.DRY_RUN)
+                .options(IF_EXISTS, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin topic delete orders", "asks for confirmation")
                 .example("takhin topic delete orders payments --if-exists --yes", "in a script")
@@ -66,7 +67,7 @@ public final class TopicDeleteCommand implements Command {
                         TopicDeleteCommand::question,
                         VIEW,
                         "topic")
-                .run(invocation, invocation.get(TopicOptions.DRY_RUN));
+                .run(invocation, invocation.get(DryRun.OPTION));
     }
 
     private static Optional<String> question(TopicDelete.Reply plan) {
@@ -99,7 +100,7 @@ public final class TopicDeleteCommand implements Command {
             return "failed: topic " + topic.name() + ": " + topic.error().message();
         }
         return topic.change() == Change.DELETED
-                ? TopicOptions.verb(dryRun, "deleted", "delete") + " " + shape(topic)
+                ? DryRun.verb(dryRun, "deleted", "delete") + " " + shape(topic)
                 : "unchanged: topic " + topic.name() + " does not exist";
     }
 }

@@ -3,7 +3,6 @@ package io.takhin.cli.topic;
 import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Invocation;
-import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Failures;
 import io.takhin.cli.output.Text;
@@ -23,15 +22,7 @@ final class TopicOptions {
 
     static final Argument<String> TOPIC = Argument.one("TOPIC", "the topic's name", Completes.TOPIC, Values::topic);
 
-    static final Option<Boolean> DRY_RUN =
-            Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
-
     private TopicOptions() {}
-
-    /** A request for one topic. */
-    interface Request<R> {
-        R send(String topic);
-    }
 
     /**
      * Sends a request for each topic and prints the replies: a single one as it is, several as one document. A failure
@@ -47,14 +38,14 @@ final class TopicOptions {
             View<R> view,
             Function<List<R>, S> several,
             Predicate<R> changes,
-            Request<R> request)
+            Function<String, R> request)
             throws IOException {
         var replies = new ArrayList<R>();
         var errors = new ArrayList<@Nullable AdminError>();
         TakhinException last = null;
         for (var topic : topics) {
             try {
-                replies.add(request.send(topic));
+                replies.add(request.apply(topic));
                 errors.add(null);
             } catch (TakhinException e) {
                 if (topics.size() > 1 && ofTopic(e.error().code())) {
@@ -92,10 +83,5 @@ final class TopicOptions {
 
     private static boolean ofTopic(ErrorCode code) {
         return code == ErrorCode.NOT_FOUND || code == ErrorCode.CONFLICT || code == ErrorCode.USAGE;
-    }
-
-    /** The verb for the result, in a dry run with "would". */
-    static String verb(boolean dryRun, String done, String wouldDo) {
-        return dryRun ? "dry run: would " + wouldDo : done;
     }
 }

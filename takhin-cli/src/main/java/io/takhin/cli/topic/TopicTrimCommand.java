@@ -4,6 +4,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Deletion;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -61,7 +62,7 @@ public final class TopicTrimCommand implements Command {
                 .details("Moves the start offset of the partitions; the deleted records can't be restored. Asks for"
                         + " confirmation unless --yes is given.")
                 .arguments(TopicOptions.TOPIC)
-                .options(TO, PARTITION, TopicOptions.DRY_RUN)
+                .options(TO, PARTITION, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin topic trim orders --to end", "empty the topic")
                 .example("takhin topic trim orders --to @2026-01-31T00:00:00Z --dry-run", "how many records are older")
@@ -78,7 +79,7 @@ public final class TopicTrimCommand implements Command {
                         TopicTrimCommand::question,
                         VIEW,
                         "partition")
-                .run(invocation, invocation.get(TopicOptions.DRY_RUN));
+                .run(invocation, invocation.get(DryRun.OPTION));
     }
 
     private static Optional<String> question(TopicTrim.Reply plan) {
@@ -133,7 +134,7 @@ public final class TopicTrimCommand implements Command {
     private static List<Block> layout(TopicTrim.Reply reply, boolean wide) {
         var line = reply.change() == Change.UNCHANGED
                 ? "unchanged: topic " + reply.name() + " has no records before that offset"
-                : TopicOptions.verb(reply.dryRun(), "deleted", "delete") + " " + Text.count(records(reply), "record")
+                : DryRun.verb(reply.dryRun(), "deleted", "delete") + " " + Text.count(records(reply), "record")
                         + " of topic " + reply.name();
         return List.of(new Block.Line(line), TABLE.grid(reply.partitions(), wide));
     }
