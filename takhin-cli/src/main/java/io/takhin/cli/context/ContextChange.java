@@ -1,11 +1,9 @@
 package io.takhin.cli.context;
 
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.json.Doc;
 import io.takhin.common.json.RecordShape;
-import java.util.List;
 
 @Doc("The change of a context.")
 public record ContextChange(
@@ -14,8 +12,8 @@ public record ContextChange(
         @Doc("The context after the change, or before its removal.")
         ContextInfo context) {
 
-    static final View<ContextChange> VIEW = View.of(
-            changed -> List.of(changed.context().name()), (changed, wide) -> List.of(new Block.Line(line(changed))));
+    static final View<ContextChange> VIEW =
+            View.line(changed -> changed.context().name(), ContextChange::line);
 
     private static String line(ContextChange changed) {
         var context = changed.context();

@@ -7,7 +7,6 @@ import io.takhin.cli.output.Table;
 import io.takhin.cli.output.View;
 import io.takhin.cli.user.Contexts;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code context list}. */
 public final class ContextListCommand implements Command {
@@ -19,10 +18,7 @@ public final class ContextListCommand implements Command {
             .left("IN USE", context -> context.inUse() ? "yes" : "no")
             .kept();
 
-    private static final View<ContextList> VIEW = new View<>(
-            ContextList::contexts,
-            list -> list.contexts().stream().map(ContextInfo::name).toList(),
-            (list, wide) -> List.of(TABLE.grid(list.contexts(), wide)));
+    private static final View<ContextList> VIEW = View.table(ContextList::contexts, ContextInfo::name, TABLE);
 
     @Override
     public Description description() {

@@ -11,7 +11,6 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.group.GroupList;
 import io.takhin.common.admin.group.GroupSummary;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code group list}. */
 public final class GroupListCommand implements Command {
@@ -22,10 +21,7 @@ public final class GroupListCommand implements Command {
             .left("PROTOCOL", GroupSummary::protocol)
             .wideLeft("COORDINATOR", GroupSummary::coordinator);
 
-    private static final View<GroupList.Reply> VIEW = new View<>(
-            GroupList.Reply::groups,
-            reply -> reply.groups().stream().map(GroupSummary::name).toList(),
-            (reply, wide) -> List.of(TABLE.grid(reply.groups(), wide)));
+    private static final View<GroupList.Reply> VIEW = View.table(GroupList.Reply::groups, GroupSummary::name, TABLE);
 
     private final Clients clients;
 

@@ -25,4 +25,18 @@ public record View<R extends Record>(
     public static <R extends Record> View<R> of(Function<R, List<String>> names, Layout<R> layout) {
         return new View<>(List::of, names, layout);
     }
+
+    /** A view of a reply with a single item, which is one line. */
+    public static <R extends Record> View<R> line(Function<R, String> name, Function<R, String> line) {
+        return of(reply -> List.of(name.apply(reply)), (reply, _) -> List.of(new Block.Line(line.apply(reply))));
+    }
+
+    /** A view of a list, which is a table with a row for each item. */
+    public static <R extends Record, T extends Record> View<R> table(
+            Function<R, List<T>> items, Function<T, String> name, Table<T> table) {
+        return new View<>(
+                items::apply,
+                reply -> items.apply(reply).stream().map(name).toList(),
+                (reply, wide) -> List.of(table.grid(items.apply(reply), wide)));
+    }
 }

@@ -1,7 +1,6 @@
 package io.takhin.cli.quota;
 
 import io.takhin.cli.command.DryRun;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.Quota;
@@ -10,7 +9,6 @@ import io.takhin.common.admin.security.QuotaList;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.config.DataSize;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +22,9 @@ final class QuotaViews {
             .left("ADDRESS", quota -> text(quota.address()))
             .left("LIMITS", QuotaViews::limits);
 
-    static final View<QuotaList.Reply> LIST = new View<>(
-            QuotaList.Reply::quotas,
-            reply -> reply.quotas().stream().map(QuotaViews::clients).toList(),
-            (reply, wide) -> List.of(TABLE.grid(reply.quotas(), wide)));
+    static final View<QuotaList.Reply> LIST = View.table(QuotaList.Reply::quotas, QuotaViews::clients, TABLE);
 
-    static final View<QuotaAlter.Reply> ALTERED =
-            View.of(reply -> List.of(clients(reply.quota())), (reply, wide) -> List.of(new Block.Line(line(reply))));
+    static final View<QuotaAlter.Reply> ALTERED = View.line(reply -> clients(reply.quota()), QuotaViews::line);
 
     private QuotaViews() {}
 

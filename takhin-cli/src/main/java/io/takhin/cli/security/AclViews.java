@@ -21,10 +21,7 @@ public final class AclViews {
             .left("RESOURCE", Acl::resource)
             .left("HOST", Acl::host);
 
-    static final View<AclList.Reply> LIST = new View<>(
-            AclList.Reply::acls,
-            reply -> reply.acls().stream().map(Acl::text).toList(),
-            (reply, wide) -> List.of(TABLE.grid(reply.acls(), wide)));
+    static final View<AclList.Reply> LIST = View.table(AclList.Reply::acls, Acl::text, TABLE);
 
     static final View<AclAlter.Reply> ALTERED = View.of(
             reply -> Stream.concat(reply.added().stream(), reply.removed().stream())

@@ -9,14 +9,12 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.JoinTicket;
 import io.takhin.common.admin.security.JoinTokenCreate;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.config.HostPort;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code security join-token}. */
 public final class JoinTokenCommand implements Command {
@@ -24,12 +22,11 @@ public final class JoinTokenCommand implements Command {
     private static final Argument<Integer> ID =
             Argument.one("ID", "the id of the new node", Completes.NOTHING, Values::count);
 
-    private static final View<JoinTokenCreate.Reply> VIEW = View.of(
-            reply -> List.of(Integer.toString(reply.nodeId())),
-            (reply, wide) -> List.of(new Block.Line(
-                    reply.token().isEmpty()
-                            ? DryRun.done(true, "created") + ": token for node " + reply.nodeId()
-                            : reply.token())));
+    private static final View<JoinTokenCreate.Reply> VIEW = View.line(
+            reply -> Integer.toString(reply.nodeId()),
+            reply -> reply.token().isEmpty()
+                    ? DryRun.done(true, "created") + ": token for node " + reply.nodeId()
+                    : reply.token());
 
     private final Clients clients;
 

@@ -7,7 +7,6 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.cli.terminal.TerminalLease;
 import io.takhin.cli.user.SavedLogin;
@@ -22,7 +21,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -39,9 +37,8 @@ public final class LoginCommand implements Command {
             @Doc("The user's name.") String user,
             @Doc("Expiry time of the login, ISO 8601.") String expiresAt) {}
 
-    private static final View<Done> VIEW = View.of(
-            done -> List.of(done.user()),
-            (done, wide) -> List.of(new Block.Line("logged in as " + done.user() + " until " + done.expiresAt())));
+    private static final View<Done> VIEW =
+            View.line(Done::user, done -> "logged in as " + done.user() + " until " + done.expiresAt());
 
     private final Supplier<TerminalLease> terminals;
 

@@ -8,13 +8,11 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.TokenCreate;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 
 /** {@code token create}. */
 public final class TokenCreateCommand implements Command {
@@ -24,12 +22,11 @@ public final class TokenCreateCommand implements Command {
     private static final Option<Duration> TTL = Option.value(
             "--ttl", "TIME", "validity: 12h, 90d (default: 90d)", Values::positiveDuration, Duration.ofDays(90));
 
-    private static final View<TokenCreate.Reply> VIEW = View.of(
-            reply -> List.of(reply.id()),
-            (reply, wide) -> List.of(new Block.Line(
-                    reply.token().isEmpty()
-                            ? DryRun.done(true, "created") + ": token of " + reply.user()
-                            : reply.token())));
+    private static final View<TokenCreate.Reply> VIEW = View.line(
+            TokenCreate.Reply::id,
+            reply -> reply.token().isEmpty()
+                    ? DryRun.done(true, "created") + ": token of " + reply.user()
+                    : reply.token());
 
     private final Clients clients;
 

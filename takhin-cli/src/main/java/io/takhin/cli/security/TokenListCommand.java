@@ -10,7 +10,6 @@ import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.TokenList;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code token list}. */
 public final class TokenListCommand implements Command {
@@ -21,10 +20,7 @@ public final class TokenListCommand implements Command {
             .left("EXPIRES", TokenList.Token::expiresAt)
             .wideLeft("CREATED", TokenList.Token::createdAt);
 
-    private static final View<TokenList.Reply> VIEW = new View<>(
-            TokenList.Reply::tokens,
-            reply -> reply.tokens().stream().map(TokenList.Token::id).toList(),
-            (reply, wide) -> List.of(TABLE.grid(reply.tokens(), wide)));
+    private static final View<TokenList.Reply> VIEW = View.table(TokenList.Reply::tokens, TokenList.Token::id, TABLE);
 
     private final Clients clients;
 

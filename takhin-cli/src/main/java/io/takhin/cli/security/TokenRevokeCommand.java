@@ -9,12 +9,10 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.TokenRevoke;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code token revoke}. */
 public final class TokenRevokeCommand implements Command {
@@ -22,10 +20,9 @@ public final class TokenRevokeCommand implements Command {
     private static final Argument<String> ID =
             Argument.one("ID", "the token's id, from takhin token list", Completes.NOTHING, Values::text);
 
-    private static final View<TokenRevoke.Reply> VIEW = View.of(
-            reply -> List.of(reply.id()),
-            (reply, wide) -> List.of(new Block.Line(
-                    DryRun.done(reply.dryRun(), "revoked") + ": token " + reply.id() + " of " + reply.user())));
+    private static final View<TokenRevoke.Reply> VIEW = View.line(
+            TokenRevoke.Reply::id,
+            reply -> DryRun.done(reply.dryRun(), "revoked") + ": token " + reply.id() + " of " + reply.user());
 
     private final Clients clients;
 

@@ -9,13 +9,11 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.admin.topic.Change;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code user alter}. */
 public final class UserAlterCommand implements Command {
@@ -29,8 +27,7 @@ public final class UserAlterCommand implements Command {
                     "--super", "yes|no", "whether the user has all permissions", Values.oneOf(Answer.class))
             .completing(new Completes.Words(Values.names(Answer.class)));
 
-    private static final View<UserPut.Reply> VIEW =
-            View.of(reply -> List.of(reply.name()), (reply, wide) -> List.of(new Block.Line(line(reply))));
+    private static final View<UserPut.Reply> VIEW = View.line(UserPut.Reply::name, UserAlterCommand::line);
 
     private final Clients clients;
 

@@ -7,21 +7,18 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserDelete;
 import io.takhin.common.admin.topic.Change;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code user delete}. */
 public final class UserDeleteCommand implements Command {
 
     private static final Option<Boolean> IF_EXISTS = Option.flag("--if-exists", "succeed if the user does not exist");
 
-    private static final View<UserDelete.Reply> VIEW =
-            View.of(reply -> List.of(reply.name()), (reply, wide) -> List.of(new Block.Line(line(reply))));
+    private static final View<UserDelete.Reply> VIEW = View.line(UserDelete.Reply::name, UserDeleteCommand::line);
 
     private final Clients clients;
 

@@ -10,7 +10,6 @@ import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserList;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code user list}. */
 public final class UserListCommand implements Command {
@@ -20,10 +19,7 @@ public final class UserListCommand implements Command {
             .left("SUPERUSER", user -> user.superuser() ? "yes" : "no")
             .wideLeft("MECHANISMS", user -> String.join(",", user.mechanisms()));
 
-    private static final View<UserList.Reply> VIEW = new View<>(
-            UserList.Reply::users,
-            reply -> reply.users().stream().map(UserList.User::name).toList(),
-            (reply, wide) -> List.of(TABLE.grid(reply.users(), wide)));
+    private static final View<UserList.Reply> VIEW = View.table(UserList.Reply::users, UserList.User::name, TABLE);
 
     private final Clients clients;
 

@@ -7,7 +7,6 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.cli.terminal.TerminalLease;
 import io.takhin.common.admin.security.SecurityMethods;
@@ -15,7 +14,6 @@ import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +25,7 @@ public final class UserPutCommand implements Command {
     private static final Option<Boolean> KEEP_TOKENS =
             Option.flag("--keep-tokens", "keep the user's logins and tokens valid");
 
-    private static final View<UserPut.Reply> VIEW =
-            View.of(reply -> List.of(reply.name()), (reply, wide) -> List.of(new Block.Line(line(reply))));
+    private static final View<UserPut.Reply> VIEW = View.line(UserPut.Reply::name, UserPutCommand::line);
 
     private final Clients clients;
     private final Supplier<TerminalLease> terminals;

@@ -5,7 +5,6 @@ import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.Invocation;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.config.ConfigLoader;
@@ -14,7 +13,6 @@ import io.takhin.common.config.Origin;
 import io.takhin.daemon.app.ConfigCheck;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 
 /** {@code config validate}. */
@@ -23,10 +21,9 @@ public final class ConfigValidateCommand implements Command {
     private static final Argument<Path> FILE =
             Argument.one("FILE", "the configuration file, in YAML", Completes.FILE, Path::of);
 
-    private static final View<ConfigValidation> VIEW = View.of(
-            validation -> List.of(validation.file()),
-            (validation, wide) -> List.of(
-                    new Block.Line("valid: " + validation.file() + " sets " + Text.count(validation.keys(), "key"))));
+    private static final View<ConfigValidation> VIEW = View.line(
+            ConfigValidation::file,
+            validation -> "valid: " + validation.file() + " sets " + Text.count(validation.keys(), "key"));
 
     @Override
     public Description description() {

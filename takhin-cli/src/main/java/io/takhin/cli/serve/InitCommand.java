@@ -7,7 +7,6 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryInit;
@@ -34,12 +33,11 @@ public final class InitCommand implements Command {
     private static final Option<Boolean> CONVERT =
             Option.flag("--convert", "convert the directory of a node without consensus, including its data");
 
-    private static final View<Result> VIEW = View.of(
-            result -> List.of(result.clusterId()),
-            (result, wide) -> List.of(
-                    new Block.Line((result.changed() ? result.dryRun() ? "would prepare " : "prepared " : "unchanged: ")
-                            + result.folder() + " for node " + result.nodeId() + " of cluster " + result.clusterId()
-                            + (result.topics() == 0 ? "" : ", with its topics: " + result.topics()))));
+    private static final View<Result> VIEW = View.line(
+            Result::clusterId,
+            result -> (result.changed() ? result.dryRun() ? "would prepare " : "prepared " : "unchanged: ")
+                    + result.folder() + " for node " + result.nodeId() + " of cluster " + result.clusterId()
+                    + (result.topics() == 0 ? "" : ", with its topics: " + result.topics()));
 
     @Doc("The result for the directory.")
     public record Result(

@@ -6,7 +6,6 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRecovery;
@@ -20,12 +19,12 @@ public final class RecoverForceCommand implements Command {
     private static final Option<Path> DATA_DIR =
             Option.required("--data-dir", "DIRECTORY", "the data directory of the surviving node", Path::of);
 
-    private static final View<Result> VIEW = View.of(
-            result -> List.of(result.node()),
-            (result, wide) -> List.of(new Block.Line((result.dryRun() ? "would make node " : "made node ")
+    private static final View<Result> VIEW = View.line(
+            Result::node,
+            result -> (result.dryRun() ? "would make node " : "made node ")
                     + result.node() + " the only voter of cluster " + result.clusterId()
                     + "; the previous Raft logs were copied to "
-                    + result.backup())));
+                    + result.backup());
 
     @Doc("The result for the node.")
     public record Result(

@@ -6,13 +6,11 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryReset;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /** {@code server reset}: deletes a node's data in this process, without a daemon. */
 public final class ServerResetCommand implements Command {
@@ -22,11 +20,10 @@ public final class ServerResetCommand implements Command {
     private static final Option<Boolean> FORCE =
             Option.flag("--force", "also if the node was not removed from its cluster");
 
-    private static final View<Result> VIEW = View.of(
-            result -> List.of(result.folder()),
-            (result, wide) -> List.of(new Block.Line(
-                    (result.changed() ? result.dryRun() ? "would empty " : "emptied " : "unchanged: empty already: ")
-                            + result.folder())));
+    private static final View<Result> VIEW = View.line(
+            Result::folder,
+            result -> (result.changed() ? result.dryRun() ? "would empty " : "emptied " : "unchanged: empty already: ")
+                    + result.folder());
 
     @Doc("The result for the directory.")
     public record Result(

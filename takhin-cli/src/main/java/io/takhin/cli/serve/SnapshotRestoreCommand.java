@@ -8,7 +8,6 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.cli.snapshot.SnapshotFile;
@@ -18,7 +17,6 @@ import io.takhin.daemon.app.DirectoryRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** {@code snapshot restore}: fills a directory in this process, without a daemon. */
@@ -29,11 +27,10 @@ public final class SnapshotRestoreCommand implements Command {
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "verify the directory and the snapshot without changing anything");
 
-    private static final View<Result> VIEW = View.of(
-            result -> List.of(result.folder()),
-            (result, wide) -> List.of(new Block.Line(
-                    (result.dryRun() ? "would restore " : "restored ") + Text.decimalBytes(result.bytes()) + " of "
-                            + result.topics() + " topics into " + result.folder())));
+    private static final View<Result> VIEW = View.line(
+            Result::folder,
+            result -> (result.dryRun() ? "would restore " : "restored ") + Text.decimalBytes(result.bytes()) + " of "
+                    + result.topics() + " topics into " + result.folder());
 
     @Doc("The result for the directory.")
     public record Result(

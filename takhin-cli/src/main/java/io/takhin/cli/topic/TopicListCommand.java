@@ -12,7 +12,6 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code topic list}. */
 public final class TopicListCommand implements Command {
@@ -27,10 +26,7 @@ public final class TopicListCommand implements Command {
             .wideRight("BYTES", TopicSummary::sizeBytes)
             .wideLeft("ID", TopicSummary::id);
 
-    private static final View<TopicList.Reply> VIEW = new View<>(
-            TopicList.Reply::topics,
-            reply -> reply.topics().stream().map(TopicSummary::name).toList(),
-            (reply, wide) -> List.of(TABLE.grid(reply.topics(), wide)));
+    private static final View<TopicList.Reply> VIEW = View.table(TopicList.Reply::topics, TopicSummary::name, TABLE);
 
     private final Clients clients;
 
