@@ -15,6 +15,7 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DurableFiles;
 import io.takhin.common.snapshot.SnapshotHeader;
 import io.takhin.common.snapshot.SnapshotWriter;
 import io.takhin.common.snapshot.UnfinishedSnapshot;
@@ -28,7 +29,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -128,10 +128,7 @@ public final class SnapshotSaveCommand implements Command {
             throw interrupted(partial, e);
         }
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        try (var directory =
-                FileChannel.open(Objects.requireNonNull(file.toAbsolutePath().getParent()), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFiles.syncParent(file);
         return saved;
     }
 

@@ -2,15 +2,18 @@ package io.takhin.common.config;
 
 import java.util.Locale;
 
-/** Edit distance of two words, ignoring case. */
+/** The edit distance of two words (Levenshtein). */
 public final class EditDistance {
 
     private EditDistance() {}
 
-    /** The number of edits between two words. */
+    /** The number of edits between two words, ignoring case. */
     public static int between(String one, String other) {
-        var a = one.toLowerCase(Locale.ROOT);
-        var b = other.toLowerCase(Locale.ROOT);
+        return withCase(one.toLowerCase(Locale.ROOT), other.toLowerCase(Locale.ROOT));
+    }
+
+    /** The same, but a change of case is an edit. */
+    public static int withCase(String a, String b) {
         var row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {
             row[j] = j;

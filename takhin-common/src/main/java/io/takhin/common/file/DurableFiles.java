@@ -80,6 +80,16 @@ public final class DurableFiles {
         }
     }
 
+    /** Deletes the files of a directory whose names match a glob, and syncs the directory. */
+    public static void deleteAll(Path directory, String glob) throws IOException {
+        try (var files = Files.newDirectoryStream(directory, glob)) {
+            for (var file : files) {
+                Files.delete(file);
+            }
+        }
+        syncDirectory(directory);
+    }
+
     /** Deletes a file or directory recursively; missing ones are ignored. Not durable on return. */
     public static void deleteTree(Path root) throws IOException {
         try {

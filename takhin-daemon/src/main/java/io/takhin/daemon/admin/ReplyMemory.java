@@ -1,10 +1,10 @@
 package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.net.BytePool;
+import io.takhin.daemon.memory.CountedInput;
 import io.takhin.daemon.memory.SizeEstimates;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ final class ReplyMemory {
         // It may wait for records, and limits its replies itself.
         long expected = method.equals(AdminMethods.RECORD_READ.name()) ? 0 : estimates.next(method);
         if (expected > 0) {
-            add(expected, memory);
+            CountedInput.reserve(memory, expected, TIMEOUT);
         }
         return expected;
     }
@@ -55,7 +55,7 @@ final class ReplyMemory {
                 if (missing > 0) {
                     free.set(0);
                     try {
-                        add(missing, memory);
+                        CountedInput.reserve(memory, missing, TIMEOUT);
                     } catch (InterruptedIOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -68,18 +68,6 @@ final class ReplyMemory {
                 throw interrupted;
             }
             throw e;
-        }
-    }
-
-    private static void add(long bytes, BytePool.Arrival memory) throws InterruptedIOException {
-        try {
-            if (!memory.add(bytes, TIMEOUT)) {
-                throw TakhinException.of(
-                        ErrorCode.OVERLOADED, "timed out after " + TIMEOUT.toSeconds() + "s waiting for memory");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for memory");
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,13 +87,9 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
         return null;
     }
 
-    private interface Parser<T> {
-        T parse(String text);
-    }
-
-    private static <T> T read(String file, String key, Parser<T> parser) {
+    private static <T> T read(String file, String key, Function<String, T> parser) {
         try {
-            return parser.parse(OperatorFile.secret(file));
+            return parser.apply(OperatorFile.secret(file));
         } catch (IllegalArgumentException e) {
             throw TakhinException.of(ErrorCode.USAGE, key + ": " + file + ": " + e.getMessage(), e);
         }

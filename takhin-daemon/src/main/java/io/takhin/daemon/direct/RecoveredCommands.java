@@ -26,7 +26,7 @@ record RecoveredCommands(Checkpoint checkpoint, long lastIndex, Optional<Command
     private static final String RESTORE_HINT = "; restore the directory from a backup";
 
     static RecoveredCommands recover(Path directory) throws IOException {
-        deleteTemporary(directory);
+        DurableFiles.deleteAll(directory, "*.tmp");
         var checkpoints = CheckpointFile.list(directory);
         var checkpoint = newest(checkpoints);
         var segments = CommandSegment.list(directory);
@@ -111,14 +111,5 @@ record RecoveredCommands(Checkpoint checkpoint, long lastIndex, Optional<Command
             }
         }
         return new Checkpoint(0, MetadataImage.EMPTY);
-    }
-
-    private static void deleteTemporary(Path directory) throws IOException {
-        try (var files = Files.newDirectoryStream(directory, "*.tmp")) {
-            for (var file : files) {
-                Files.delete(file);
-            }
-        }
-        DurableFiles.syncDirectory(directory);
     }
 }

@@ -51,8 +51,17 @@ public final class CountedInput extends FilterInputStream {
     }
 
     private void count(int bytes) throws IOException {
+        reserve(memory, (long) bytes * factor, timeout);
+    }
+
+    /**
+     * Waits for memory, and adds it to an arrival.
+     *
+     * @throws TakhinException with OVERLOADED after the timeout
+     */
+    public static void reserve(BytePool.Arrival memory, long bytes, Duration timeout) throws InterruptedIOException {
         try {
-            if (!memory.add((long) bytes * factor, timeout)) {
+            if (!memory.add(bytes, timeout)) {
                 throw TakhinException.of(
                         ErrorCode.OVERLOADED, "timed out after " + timeout.toSeconds() + "s waiting for memory");
             }

@@ -81,7 +81,7 @@ public final class ChronicleMetadataStore implements MetadataStore {
                 return reopened.get();
             }
         }
-        deleteMaps(directory);
+        DurableFiles.deleteAll(directory, PREFIX + "*" + SUFFIX);
         var map = MapFile.open(directory.resolve(PREFIX + 1 + SUFFIX), MapFile.CAPACITY_MIN);
         return new ChronicleMetadataStore(directory, map, 0, MetadataImage.EMPTY, 0);
     }
@@ -241,14 +241,5 @@ public final class ChronicleMetadataStore implements MetadataStore {
         var name = String.valueOf(path.getFileName());
         long number = Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()));
         return directory.resolve(PREFIX + (number + 1) + SUFFIX);
-    }
-
-    private static void deleteMaps(Path directory) throws IOException {
-        try (var files = Files.newDirectoryStream(directory, PREFIX + "*" + SUFFIX)) {
-            for (var file : files) {
-                Files.delete(file);
-            }
-        }
-        DurableFiles.syncDirectory(directory);
     }
 }

@@ -44,6 +44,6 @@ final class FakeRules implements TopicConfigRules {
 
     @Override
     public int batchBytesMax(Map<String, String> configs) {
-        return Integer.MAX_VALUE;
+        return Integer.parseInt(configs.getOrDefault("max.message.bytes", "1048588"));
     }
 }

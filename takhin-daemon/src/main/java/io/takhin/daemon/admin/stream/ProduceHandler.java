@@ -7,7 +7,6 @@ import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.common.net.BytePool;
 import io.takhin.common.security.Acl;
 import io.takhin.daemon.admin.AdminOptions;
@@ -35,9 +34,6 @@ import java.util.function.Supplier;
 
 /** Opens produce streams: resolves the topic and the producer id, and starts a session. */
 final class ProduceHandler implements Streams.StreamHandler {
-
-    private static final String BATCH_BYTES_CONFIG = "max.message.bytes";
-    private static final int BATCH_BYTES_DEFAULT = 1_048_588;
 
     private final Supplier<? extends Metadata> backend;
     private final boolean autoCreate;
@@ -71,7 +67,7 @@ final class ProduceHandler implements Streams.StreamHandler {
                 topic.partitionCount(),
                 producerId(open, call),
                 0,
-                Math.min(batchBytesMax(topic), Frame.BATCHES_BYTES_MAX));
+                Math.min(rules.batchBytesMax(topic.configs()), Frame.BATCHES_BYTES_MAX));
         new ProduceSession(
                         exchange,
                         access,
@@ -114,14 +110,5 @@ final class ProduceHandler implements Streams.StreamHandler {
             throw TakhinException.of(ErrorCode.USAGE, "producer id " + known + " was never allocated");
         }
         return known;
-    }
-
-    private int batchBytesMax(TopicState topic) {
-        for (ConfigEntry entry : rules.effective(topic.configs())) {
-            if (entry.name().equals(BATCH_BYTES_CONFIG)) {
-                return Integer.parseInt(entry.value());
-            }
-        }
-        return BATCH_BYTES_DEFAULT;
     }
 }

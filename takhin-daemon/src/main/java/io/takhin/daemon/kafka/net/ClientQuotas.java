@@ -276,11 +276,8 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         return new UserEntity(Sanitizer.sanitize(name));
     }
 
-    private interface Named {
-        ConfigEntity of(String name);
-    }
-
-    private static Optional<ConfigEntity> entity(@Nullable String name, ConfigEntity byDefault, Named named) {
-        return name == null ? Optional.empty() : Optional.of(name.isEmpty() ? byDefault : named.of(name));
+    private static Optional<ConfigEntity> entity(
+            @Nullable String name, ConfigEntity byDefault, Function<String, ConfigEntity> named) {
+        return name == null ? Optional.empty() : Optional.of(name.isEmpty() ? byDefault : named.apply(name));
     }
 }

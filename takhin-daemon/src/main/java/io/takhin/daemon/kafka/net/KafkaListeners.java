@@ -3,6 +3,7 @@ package io.takhin.daemon.kafka.net;
 import io.takhin.common.config.Limit;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.kafka.api.ApiRegistry;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,13 +183,9 @@ public final class KafkaListeners implements AutoCloseable {
         }
     }
 
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    private static void attempt(Step step, IOException failed) {
+    private static void attempt(Closeable step, IOException failed) {
         try {
-            step.run();
+            step.close();
         } catch (IOException e) {
             failed.addSuppressed(e);
         }

@@ -191,7 +191,7 @@ final class Processor implements Runnable {
                 selector.register(id, added.channel());
                 var connection = new Connection(id, added.slot(), security.newLogin(), System.nanoTime());
                 connections.put(id, connection);
-                channel(id).ifPresent(channel -> receiveNext(connection, channel));
+                pipeline.channel(id).ifPresent(channel -> receiveNext(connection, channel));
             } catch (IOException | RuntimeException e) {
                 added.slot().close();
                 LOG.atInfo().addKeyValue("connection", id).setCause(e).log("Could not set up a Kafka connection");
@@ -216,17 +216,13 @@ final class Processor implements Runnable {
 
     private void receive(IncomingFrame frame) {
         var connection = connections.get(frame.source());
-        var channel = channel(frame.source());
+        var channel = pipeline.channel(frame.source());
         if (connection == null || channel.isEmpty()) {
             frame.close();
             return;
         }
         receiveNext(connection, channel.get());
         pipeline.receive(connection, frame);
-    }
-
-    private Optional<KafkaChannel> channel(String id) {
-        return Optional.ofNullable(selector.channel(id)).or(() -> Optional.ofNullable(selector.closingChannel(id)));
     }
 
     private void sent(String id) {

@@ -224,7 +224,7 @@ final class RequestPipeline {
         return true;
     }
 
-    private Optional<KafkaChannel> channel(String id) {
+    Optional<KafkaChannel> channel(String id) {
         return Optional.ofNullable(selector.channel(id)).or(() -> Optional.ofNullable(selector.closingChannel(id)));
     }
 }

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.txn;
 
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.kafka.api.Futures;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.LeadershipFollower;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
@@ -157,9 +158,8 @@ public final class TxnCoordinator implements AutoCloseable {
     /** The transactional ids of all shards that this node leads. */
     CompletableFuture<List<Txn>> list() {
         var shards = runtime.scheduleReadAllOperation("list-transactions", TxnShard::all);
-        return CompletableFuture.allOf(shards.toArray(CompletableFuture[]::new))
-                .thenApply(_ ->
-                        shards.stream().flatMap(shard -> shard.join().stream()).toList());
+        return Futures.all(shards)
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }
 
     /** The leader epoch of a shard; empty if this node doesn't lead it. */
