@@ -25,12 +25,10 @@ public final class RatisForms {
         return member.id() == RaftMember.UNKNOWN ? RaftPeerId.valueOf("at-" + member.address()) : id(member.id());
     }
 
-    /** The id of a node. */
     public static RaftPeerId id(int nodeId) {
         return RaftPeerId.valueOf("n" + nodeId);
     }
 
-    /** The member for a peer. */
     public static RaftMember member(RaftPeer peer) {
         return new RaftMember(nodeId(peer.getId()), peer.getAddress());
     }
@@ -51,17 +49,14 @@ public final class RatisForms {
         }
     }
 
-    /** A Raft group. */
     public static RaftGroupId group(UUID id) {
         return RaftGroupId.valueOf(id);
     }
 
-    /** A log position. */
     public static TermIndex at(LogPosition position) {
         return TermIndex.valueOf(position.term(), position.index());
     }
 
-    /** The log position for its form in Ratis. */
     public static LogPosition at(TermIndex position) {
         return new LogPosition(position.getTerm(), position.getIndex());
     }

@@ -38,8 +38,6 @@ final class Registry {
      * A reference to another schema.
      *
      * @param name its name in the referring schema
-     * @param subject its subject
-     * @param version its version
      */
     record Reference(String name, String subject, int version) {}
 
@@ -48,7 +46,6 @@ final class Registry {
         this.login = login;
     }
 
-    /** The schema with an id. */
     Schema schema(int id) {
         return schema("schemas/ids/" + id + "?format=", "schema " + id);
     }

@@ -42,7 +42,6 @@ final class LatencyPlot {
                 : us.getCountBetweenValues(us.nextNonEquivalentValue(bound), us.getMaxValue());
     }
 
-    /** The lines of the plot. */
     static List<Block> lines(List<Bucket> buckets, Percentiles percentiles, Glyphs glyphs) {
         long most = buckets.stream().mapToLong(Bucket::count).max().orElse(1);
         long total = buckets.stream().mapToLong(Bucket::count).sum();

@@ -24,7 +24,6 @@ public record Argument<T>(
         return new Argument<>(label, help, 1, 1, completes, words -> reader.apply(words.getFirst()));
     }
 
-    /** An optional argument. */
     public static <T> Argument<Optional<T>> optional(
             String label, String help, Completes completes, Function<String, T> reader) {
         return new Argument<>(

@@ -15,23 +15,14 @@ public record Catalogue(List<Group> groups, List<Entry> entries, Function<String
 
     /** Sections of the help. */
     public enum Section {
-        /** Writing and reading records. */
         RECORDS("Records"),
-        /** Topics. */
         TOPICS("Topics"),
-        /** Consumer groups. */
         GROUPS("Consumer groups"),
-        /** The cluster and its nodes. */
         CLUSTER("Cluster"),
-        /** Users and permissions. */
         SECURITY("Users and permissions"),
-        /** The daemon. */
         DAEMON("Daemon"),
-        /** Running many commands. */
         SHELL("Many commands in one process"),
-        /** Contexts and configuration. */
         SETTINGS("Contexts and configuration"),
-        /** The program itself. */
         ABOUT("About takhin");
 
         private final String title;
@@ -62,7 +53,6 @@ public record Catalogue(List<Group> groups, List<Entry> entries, Function<String
      */
     public record Entry(String name, Section section) {}
 
-    /** Creates the command of an entry. */
     public Command command(Entry entry) {
         return factory.apply(entry.name());
     }

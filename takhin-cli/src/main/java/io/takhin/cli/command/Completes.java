@@ -8,10 +8,8 @@ public sealed interface Completes {
     /** No candidates. */
     Completes NOTHING = new Words(List.of());
 
-    /** A file. */
     Completes FILE = new Live(Kind.FILE);
 
-    /** A directory. */
     Completes DIRECTORY = new Live(Kind.DIRECTORY);
 
     /** A topic of the cluster. */
@@ -26,16 +24,12 @@ public sealed interface Completes {
     /** A node id. */
     Completes SERVER = new Live(Kind.SERVER);
 
-    /** A context. */
     Completes CONTEXT = new Live(Kind.CONTEXT);
 
-    /** A command. */
     Completes COMMAND = new Live(Kind.COMMAND);
 
-    /** A duration. */
     Completes DURATION = new Words(List.of("100ms", "1s", "10s", "30s", "1m", "5m", "1h", "1d"));
 
-    /** A size. */
     Completes SIZE = new Words(List.of("1KiB", "64KiB", "1MiB", "64MiB", "1GiB"));
 
     /** An offset or a time. */

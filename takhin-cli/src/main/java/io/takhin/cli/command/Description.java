@@ -112,7 +112,6 @@ public record Description(
             return this;
         }
 
-        /** Builds the description. */
         public Description build() {
             return new Description(
                     path,

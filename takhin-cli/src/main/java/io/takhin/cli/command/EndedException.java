@@ -7,13 +7,11 @@ public final class EndedException extends RuntimeException {
 
     private final ExitCode code;
 
-    /** Ends with this code. */
     public EndedException(ExitCode code) {
         super("ended with " + code.code(), null, false, false);
         this.code = code;
     }
 
-    /** The exit code. */
     public ExitCode code() {
         return code;
     }

@@ -5,35 +5,20 @@ import java.util.List;
 
 /** Exit codes. They are public API. */
 public enum ExitCode {
-    /** Done. */
     OK(0, "done, or already in the desired state"),
-    /** Internal error or I/O error. */
     INTERNAL(1, "internal error; it is unknown whether anything was changed"),
-    /** Invalid command line or configuration. */
     USAGE(2, "usage or configuration error; nothing was changed"),
-    /** Not found. */
     NOT_FOUND(3, "not found"),
-    /** Exists with other settings. */
     CONFLICT(4, "conflict: it exists with other settings, or another change came first"),
-    /** Refused or not confirmed. */
     REFUSED(5, "refused by a safety check, or not confirmed"),
-    /** Unreachable. */
     UNREACHABLE(6, "no endpoint reachable"),
-    /** No leader. */
     NO_LEADER(7, "reachable, but no leader or no quorum"),
-    /** Access denied. */
     UNAUTHORIZED(8, "authentication or authorization failed"),
-    /** Timed out. */
     DEADLINE(9, "timed out; the error says whether anything was changed"),
-    /** Condition false. */
     CONDITION_FALSE(10, "the condition is false"),
-    /** Partial success. */
     PARTIAL(11, "partial success; the output says what was done"),
-    /** Bad data. */
     BAD_DATA(12, "malformed input or checksum mismatch; acknowledged records stay written"),
-    /** SIGINT. */
     INTERRUPTED(130, "interrupted (SIGINT), after flushing"),
-    /** SIGTERM. */
     TERMINATED(143, "terminated (SIGTERM), after flushing");
 
     /** Codes that every command can return. */
@@ -57,7 +42,6 @@ public enum ExitCode {
         return meaning;
     }
 
-    /** The exit code for an error. */
     public static ExitCode of(ErrorCode error) {
         return switch (error) {
             case INTERNAL, STORAGE -> INTERNAL;

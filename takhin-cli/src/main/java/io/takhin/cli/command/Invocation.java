@@ -27,13 +27,11 @@ public final class Invocation {
         this.console = console;
     }
 
-    /** The value of an option of the command. */
     @SuppressWarnings("unchecked") // the parser stores values of the option's type
     public <T> T get(Option<T> option) {
         return (T) value(option);
     }
 
-    /** The value of an argument of the command. */
     @SuppressWarnings("unchecked") // the parser stores values of the argument's type
     public <T> T get(Argument<T> argument) {
         return (T) value(argument);

@@ -36,7 +36,6 @@ public record Option<T>(
         LIST
     }
 
-    /** A flag. */
     public static Option<Boolean> flag(String names, String help) {
         return new Option<>(split(names), "", help, Shape.FLAG, Completes.NOTHING, words -> !words.isEmpty());
     }
@@ -64,7 +63,6 @@ public record Option<T>(
                 words -> words.isEmpty() ? valueWhenAbsent : reader.apply(words.getFirst()));
     }
 
-    /** A required option. */
     public static <T> Option<T> required(String names, String label, String help, Function<String, T> reader) {
         return new Option<>(split(names), label, help, Shape.VALUE, Completes.of(label), words -> {
             if (words.isEmpty()) {

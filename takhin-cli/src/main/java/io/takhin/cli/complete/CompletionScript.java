@@ -30,7 +30,6 @@ public final class CompletionScript {
         this.tree = new CompletionTree(catalogue);
     }
 
-    /** The script for a shell. */
     public String of(Shell shell) {
         Map<String, Function<Shell, List<String>>> parts = Map.of(
                 "@words@", this::words,

@@ -28,7 +28,6 @@ final class CompletionTree {
     /**
      * An option with a value.
      *
-     * @param names all its names
      * @param kind kind of the value, see {@link #kind}
      */
     record Value(List<String> names, String kind) {}

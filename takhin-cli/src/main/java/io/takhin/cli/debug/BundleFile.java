@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
  * A file of a bundle.
  *
  * @param name its path in the bundle
- * @param content its content
  */
 record BundleFile(String name, byte[] content) {
 
@@ -16,7 +15,6 @@ record BundleFile(String name, byte[] content) {
         return new BundleFile(name, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A file with a reply as JSON. */
     static BundleFile json(String name, Record reply) throws IOException {
         return new BundleFile(name, Documents.json(reply));
     }

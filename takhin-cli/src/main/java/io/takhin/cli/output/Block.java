@@ -51,7 +51,6 @@ public sealed interface Block {
      * A name with a value.
      *
      * @param name what it is
-     * @param value the value
      * @param good colours the value green or red; null for no colour
      */
     record Field(String name, String value, @Nullable Boolean good) {

@@ -45,7 +45,6 @@ public final class NodeClients implements AutoCloseable {
     /**
      * The answer of a node.
      *
-     * @param node the node
      * @param reply its reply, empty if there is none
      * @param problem why there is no reply, a phrase; empty otherwise
      * @param <R> type of the reply
@@ -80,7 +79,6 @@ public final class NodeClients implements AutoCloseable {
         return bootstrap;
     }
 
-    /** The client of a node. */
     public AdminClient of(NodeInfo node) {
         return node.id().equals(answering) ? bootstrap : byId.computeIfAbsent(node.id(), _ -> open(node));
     }

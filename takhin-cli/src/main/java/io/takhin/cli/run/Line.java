@@ -8,7 +8,6 @@ import java.util.Map;
 /**
  * A command line with its words assigned to options and arguments.
  *
- * @param entry the command
  * @param options words of each option by its long name; "true" for a flag
  * @param arguments words of each argument, in the order of the description
  */

@@ -21,7 +21,6 @@ final class Parser {
     /**
      * Run a command.
      *
-     * @param command the command
      * @param values parsed values by option and argument
      * @param globals the global options
      */

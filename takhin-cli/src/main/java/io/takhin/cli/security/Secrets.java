@@ -57,7 +57,6 @@ public final class Secrets {
         return file.isPresent() ? Optional.of(read(Path.of(file.get()))) : Optional.empty();
     }
 
-    /** Asks for the current password. */
     static String askCurrentPassword(Supplier<TerminalLease> terminals) throws IOException, InterruptedException {
         return SecretPrompt.read(terminals, "Current password: ");
     }

@@ -17,7 +17,6 @@ final class ClusterConfirmation {
      * Asks for the cluster's id; returns if it is correct.
      *
      * @param consequence the effect of the change, in sentences
-     * @param clusterId the id
      * @throws TakhinException with REFUSED otherwise
      */
     static void require(Invocation invocation, String consequence, String clusterId, Path directory)

@@ -27,7 +27,6 @@ final class Batch {
      * A command.
      *
      * @param line the number of its first line, from 1
-     * @param words its words
      */
     private record Item(int line, List<String> words) {}
 

@@ -6,7 +6,6 @@ import org.jline.terminal.Terminal;
 /**
  * The use of the process's terminal. A process has only one, so a command in the REPL shares the REPL's.
  *
- * @param terminal the terminal
  * @param owned whether closing the lease closes the terminal
  */
 public record TerminalLease(Terminal terminal, boolean owned) implements AutoCloseable {

@@ -3,7 +3,6 @@ package io.takhin.cli.user;
 /**
  * A named cluster.
  *
- * @param name its name
  * @param bootstrap its admin addresses, HOST:PORT with commas between
  * @param isProtected whether changes need {@code --confirm-cluster NAME}; {@code protected} in the file
  */

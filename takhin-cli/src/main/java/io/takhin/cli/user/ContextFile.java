@@ -18,8 +18,6 @@ import java.nio.file.Path;
  *     bootstrap: db1:7070,db2:7070
  *     protected: true
  * </pre>
- *
- * @param path path of the file
  */
 public record ContextFile(Path path) {
 

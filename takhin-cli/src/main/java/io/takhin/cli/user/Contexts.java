@@ -22,7 +22,6 @@ public record Contexts(@Nullable String current, List<Context> all) {
         all = all.stream().sorted(Comparator.comparing(Context::name)).toList();
     }
 
-    /** Returns the context of this name. */
     public Optional<Context> find(String name) {
         return all.stream().filter(context -> context.name().equals(name)).findFirst();
     }

@@ -78,12 +78,10 @@ public record NameCache(Path directory) {
         return lines;
     }
 
-    /** Replaces all names of a kind. */
     public void replace(Kind kind, Collection<String> names) {
         write(kind, new TreeSet<>(names));
     }
 
-    /** Adds and removes names of a kind. */
     public void change(Kind kind, Collection<String> added, Collection<String> removed) {
         var names = new TreeSet<>(read(kind));
         names.addAll(added);

@@ -64,7 +64,6 @@ public final class Target {
         return settings;
     }
 
-    /** The user's directories. */
     public UserDirectories directories() {
         return directories;
     }

@@ -24,7 +24,6 @@ public record AdminMethod<Q extends Record, R extends Record>(
         CHANGE
     }
 
-    /** Its path. */
     public String path() {
         return AdminMethods.PATH_PREFIX + name;
     }

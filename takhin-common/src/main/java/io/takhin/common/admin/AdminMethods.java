@@ -57,15 +57,12 @@ public final class AdminMethods {
      */
     public static final String TIMEOUT_HEADER = "Takhin-Timeout-Ms";
 
-    /** Creates a topic. */
     public static final AdminMethod<TopicCreate.Request, TopicCreate.Reply> TOPIC_CREATE = new AdminMethod<>(
             "topic.create", TopicCreate.Request.class, TopicCreate.Reply.class, CHANGE, "Creates a topic.");
 
-    /** Lists topics. */
     public static final AdminMethod<TopicList.Request, TopicList.Reply> TOPIC_LIST = new AdminMethod<>(
             "topic.list", TopicList.Request.class, TopicList.Reply.class, READ, "Lists topics by name.");
 
-    /** Describes a topic. */
     public static final AdminMethod<TopicDescribe.Request, TopicDescription> TOPIC_DESCRIBE = new AdminMethod<>(
             "topic.describe",
             TopicDescribe.Request.class,
@@ -73,7 +70,6 @@ public final class AdminMethods {
             READ,
             "Describes a topic, its partitions and configs.");
 
-    /** Returns the definitions of many topics. */
     public static final AdminMethod<TopicDefinitions.Request, TopicDefinitions.Reply> TOPIC_DEFINITIONS =
             new AdminMethod<>(
                     "topic.definitions",
@@ -82,7 +78,6 @@ public final class AdminMethods {
                     READ,
                     "Returns the definitions of many topics, for backups.");
 
-    /** Changes a topic's configs. */
     public static final AdminMethod<TopicAlter.Request, TopicAlter.Reply> TOPIC_ALTER = new AdminMethod<>(
             "topic.alter",
             TopicAlter.Request.class,
@@ -90,7 +85,6 @@ public final class AdminMethods {
             CHANGE,
             "Sets and removes configs of a topic.");
 
-    /** Adds partitions. */
     public static final AdminMethod<TopicAddPartitions.Request, TopicAddPartitions.Reply> TOPIC_ADD_PARTITIONS =
             new AdminMethod<>(
                     "topic.add-partitions",
@@ -99,7 +93,6 @@ public final class AdminMethods {
                     CHANGE,
                     "Adds partitions to a topic.");
 
-    /** Deletes old records. */
     public static final AdminMethod<TopicTrim.Request, TopicTrim.Reply> TOPIC_TRIM = new AdminMethod<>(
             "topic.trim",
             TopicTrim.Request.class,
@@ -107,7 +100,6 @@ public final class AdminMethods {
             CHANGE,
             "Deletes the records before an offset.");
 
-    /** Deletes topics. */
     public static final AdminMethod<TopicDelete.Request, TopicDelete.Reply> TOPIC_DELETE = new AdminMethod<>(
             "topic.delete",
             TopicDelete.Request.class,
@@ -115,7 +107,6 @@ public final class AdminMethods {
             CHANGE,
             "Deletes topics and their records.");
 
-    /** Returns records as text. */
     public static final AdminMethod<RecordRead.Request, RecordRead.Reply> RECORD_READ = new AdminMethod<>(
             "record.read",
             RecordRead.Request.class,
@@ -123,11 +114,9 @@ public final class AdminMethods {
             READ,
             "Returns records of a topic as text, and searches for a key.");
 
-    /** Lists consumer groups. */
     public static final AdminMethod<GroupList.Request, GroupList.Reply> GROUP_LIST = new AdminMethod<>(
             "group.list", GroupList.Request.class, GroupList.Reply.class, READ, "Lists consumer groups by name.");
 
-    /** Describes a consumer group. */
     public static final AdminMethod<GroupDescribe.Request, GroupDescription> GROUP_DESCRIBE = new AdminMethod<>(
             "group.describe",
             GroupDescribe.Request.class,
@@ -135,11 +124,9 @@ public final class AdminMethods {
             READ,
             "Describes a consumer group and its members.");
 
-    /** Returns the lag of a consumer group. */
     public static final AdminMethod<GroupLag.Request, GroupLag.Reply> GROUP_LAG = new AdminMethod<>(
             "group.lag", GroupLag.Request.class, GroupLag.Reply.class, READ, "Returns the lag of a consumer group.");
 
-    /** Returns the lag of a consumer group over time. */
     public static final AdminMethod<GroupLagHistory.Request, GroupLagHistory.Reply> GROUP_LAG_HISTORY =
             new AdminMethod<>(
                     "group.lag-history",
@@ -148,7 +135,6 @@ public final class AdminMethods {
                     READ,
                     "Returns the lag of a consumer group in the last hour, if the answering node coordinates it.");
 
-    /** Lists transactions. */
     public static final AdminMethod<TransactionList.Request, TransactionList.Reply> TRANSACTION_LIST =
             new AdminMethod<>(
                     "transaction.list",
@@ -157,7 +143,6 @@ public final class AdminMethods {
                     READ,
                     "Lists the open transactions that the answering node coordinates.");
 
-    /** Sets the offsets of a consumer group. */
     public static final AdminMethod<GroupSeek.Request, GroupSeek.Reply> GROUP_SEEK = new AdminMethod<>(
             "group.seek",
             GroupSeek.Request.class,
@@ -165,7 +150,6 @@ public final class AdminMethods {
             CHANGE,
             "Sets the committed offsets of a consumer group without members.");
 
-    /** Deletes consumer groups. */
     public static final AdminMethod<GroupDelete.Request, GroupDelete.Reply> GROUP_DELETE = new AdminMethod<>(
             "group.delete",
             GroupDelete.Request.class,
@@ -173,7 +157,6 @@ public final class AdminMethods {
             CHANGE,
             "Deletes consumer groups without members and their offsets.");
 
-    /** Describes the cluster. */
     public static final AdminMethod<ClusterInfo.Request, ClusterInfo> CLUSTER_INFO = new AdminMethod<>(
             "cluster.info",
             ClusterInfo.Request.class,
@@ -181,7 +164,6 @@ public final class AdminMethods {
             READ,
             "Returns the cluster's id, nodes and leader.");
 
-    /** Checks the cluster's health. */
     public static final AdminMethod<Health.Request, Health> HEALTH = new AdminMethod<>(
             "health",
             Health.Request.class,
@@ -189,7 +171,6 @@ public final class AdminMethods {
             READ,
             "Returns the cluster's health with reasons and failure tolerance.");
 
-    /** Returns a node's metrics. */
     public static final AdminMethod<NodeMetrics.Request, NodeMetrics> METRICS = new AdminMethod<>(
             "metrics",
             NodeMetrics.Request.class,
@@ -197,7 +178,6 @@ public final class AdminMethods {
             READ,
             "Returns the answering node's counters since its start, and its current state.");
 
-    /** Returns a node's measurements of the last hour. */
     public static final AdminMethod<MetricsHistory.Request, MetricsHistory.Reply> METRICS_HISTORY = new AdminMethod<>(
             "metrics.history",
             MetricsHistory.Request.class,
@@ -205,7 +185,6 @@ public final class AdminMethods {
             READ,
             "Returns throughput, latency and errors of the answering node in the last hour.");
 
-    /** Returns a node's diagnostics. */
     public static final AdminMethod<DebugDump.Request, DebugDump> DEBUG_DUMP = new AdminMethod<>(
             "debug.dump",
             DebugDump.Request.class,
@@ -213,7 +192,6 @@ public final class AdminMethods {
             READ,
             "Returns the configuration, JVM, threads and recent log of the answering node.");
 
-    /** Lists leaders. */
     public static final AdminMethod<LeaderShow.Request, LeaderShow.Reply> LEADER_SHOW = new AdminMethod<>(
             "leader.show",
             LeaderShow.Request.class,
@@ -221,7 +199,6 @@ public final class AdminMethods {
             READ,
             "Lists the leader of each Raft group.");
 
-    /** Transfers leadership. */
     public static final AdminMethod<LeaderTransfer.Request, LeaderTransfer.Reply> LEADER_TRANSFER = new AdminMethod<>(
             "leader.transfer",
             LeaderTransfer.Request.class,
@@ -229,7 +206,6 @@ public final class AdminMethods {
             CHANGE,
             "Transfers leadership to a node and waits until it leads.");
 
-    /** Lists members. */
     public static final AdminMethod<MembersList.Request, MembersList.Reply> MEMBERS_LIST = new AdminMethod<>(
             "members.list",
             MembersList.Request.class,
@@ -237,7 +213,6 @@ public final class AdminMethods {
             READ,
             "Lists the members with role and lag, and a membership change in progress.");
 
-    /** Adds a member. */
     public static final AdminMethod<MembersAdd.Request, MembershipReply> MEMBERS_ADD = new AdminMethod<>(
             "members.add",
             MembersAdd.Request.class,
@@ -245,7 +220,6 @@ public final class AdminMethods {
             CHANGE,
             "Adds a node as voter or listener once it has caught up; rolls back at the deadline.");
 
-    /** Promotes a listener. */
     public static final AdminMethod<MembersPromote.Request, MembershipReply> MEMBERS_PROMOTE = new AdminMethod<>(
             "members.promote",
             MembersPromote.Request.class,
@@ -253,7 +227,6 @@ public final class AdminMethods {
             CHANGE,
             "Makes a listener a voter.");
 
-    /** Removes a member. */
     public static final AdminMethod<MembersRemove.Request, MembershipReply> MEMBERS_REMOVE = new AdminMethod<>(
             "members.remove",
             MembersRemove.Request.class,
@@ -261,7 +234,6 @@ public final class AdminMethods {
             CHANGE,
             "Removes a node after transferring its leadership.");
 
-    /** Sets the voters. */
     public static final AdminMethod<MembersSetVoters.Request, MembershipReply> MEMBERS_SET_VOTERS = new AdminMethod<>(
             "members.set-voters",
             MembersSetVoters.Request.class,
@@ -269,7 +241,6 @@ public final class AdminMethods {
             CHANGE,
             "Changes the set of voters in single safe steps; a new leader continues them.");
 
-    /** Drains or undrains a node. */
     public static final AdminMethod<ServerDrain.Request, ServerDrain.Reply> SERVER_DRAIN = new AdminMethod<>(
             "server.drain",
             ServerDrain.Request.class,
@@ -277,7 +248,6 @@ public final class AdminMethods {
             CHANGE,
             "Moves leadership away from a node and keeps it away, or ends that.");
 
-    /** Compares replicas. */
     public static final AdminMethod<ClusterVerify.Request, ClusterVerify.Reply> CLUSTER_VERIFY = new AdminMethod<>(
             "cluster.verify",
             ClusterVerify.Request.class,
@@ -285,7 +255,6 @@ public final class AdminMethods {
             READ,
             "Compares the replicas of every Raft group at one log index.");
 
-    /** Raises the feature level. */
     public static final AdminMethod<ClusterUpgrade.Request, ClusterUpgrade.Reply> CLUSTER_UPGRADE = new AdminMethod<>(
             "cluster.upgrade",
             ClusterUpgrade.Request.class,
@@ -293,7 +262,6 @@ public final class AdminMethods {
             CHANGE,
             "Raises the feature level once all nodes support it; there is no way back to the release before.");
 
-    /** Distributes replicas over the nodes. */
     public static final AdminMethod<ClusterBalance.Request, ClusterBalance.Reply> CLUSTER_BALANCE = new AdminMethod<>(
             "cluster.balance",
             ClusterBalance.Request.class,
@@ -301,7 +269,6 @@ public final class AdminMethods {
             CHANGE,
             "Starts or stops distributing the replicas of data groups over the nodes.");
 
-    /** Continues a data group without its majority. */
     public static final AdminMethod<ClusterRecoverGroup.Request, ClusterRecoverGroup.Reply> CLUSTER_RECOVER_GROUP =
             new AdminMethod<>(
                     "cluster.recover-group",
@@ -310,7 +277,6 @@ public final class AdminMethods {
                     CHANGE,
                     "Continues a data group with the data of one node after most of its nodes were lost for good.");
 
-    /** Acknowledges skipped entries. */
     public static final AdminMethod<HealthAcknowledge.Request, HealthAcknowledge.Reply> HEALTH_ACKNOWLEDGE =
             new AdminMethod<>(
                     "health.acknowledge",
@@ -319,7 +285,6 @@ public final class AdminMethods {
                     CHANGE,
                     "Removes skipped log entries and repaired replicas from the health of the answering node.");
 
-    /** Makes nodes write a checkpoint. */
     public static final AdminMethod<SnapshotCreate.Request, SnapshotCreate.Reply> SNAPSHOT_CREATE = new AdminMethod<>(
             "snapshot.create",
             SnapshotCreate.Request.class,

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A configuration key.
  *
- * @param section its section
  * @param name its name within the section
  * @param type its Java type
  * @param setting its default and bounds

@@ -13,7 +13,6 @@ import java.util.List;
  * @param tlsKeyFile PEM file with its private key
  * @param tlsClientAuth use of client certificates
  * @param tlsClientCaFile PEM file with the authorities that sign client certificates
- * @param saslMechanisms SASL mechanisms
  * @param saslUsersFile users of this node for all mechanisms
  */
 public record ListenerConfig(

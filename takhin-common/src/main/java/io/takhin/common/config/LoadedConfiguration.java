@@ -18,7 +18,6 @@ public record LoadedConfiguration(Configuration configuration, List<Value> value
     /**
      * A value.
      *
-     * @param key its key
      * @param text the value as text
      * @param origin where it comes from
      */

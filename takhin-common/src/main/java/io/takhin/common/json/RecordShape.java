@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The components of a record, used by codec, schemas and references.
  *
- * @param type the record
  * @param constructor its canonical constructor
- * @param components its components
  */
 public record RecordShape(Class<?> type, Constructor<?> constructor, List<Component> components) {
 
@@ -52,7 +50,6 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
             accessor.setAccessible(true);
         }
 
-        /** Its name. */
         public String name() {
             return declaration.getName();
         }

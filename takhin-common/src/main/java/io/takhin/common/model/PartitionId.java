@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A partition identified by topic id, so that a request for a deleted topic never reaches a new topic of the same name.
  *
- * @param topicId the topic's id
  * @param partition the partition's number, from 0
  */
 public record PartitionId(TopicId topicId, int partition) {

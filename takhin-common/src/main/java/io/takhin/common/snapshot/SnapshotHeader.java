@@ -56,7 +56,6 @@ public record SnapshotHeader(
                         null));
     }
 
-    /** Joins the parts of a header. */
     static SnapshotHeader join(List<SnapshotHeader> parts) {
         var first = parts.getFirst();
         return new SnapshotHeader(

@@ -12,7 +12,6 @@ import java.util.List;
 /**
  * The usable contents of an incomplete snapshot file. Bytes after the last complete frame are ignored.
  *
- * @param header its header
  * @param position the position after the last complete frame of batches
  * @param batches the number of these frames
  * @param bytes the size of their batches

@@ -100,7 +100,6 @@ public record ClusterReports(
         return !voters.isEmpty() && alive < voters.size() / 2 + 1;
     }
 
-    /** The health of the cluster. */
     public Health health() {
         var view = state.cluster();
         var reasons = new ArrayList<>(nodeFaults.get());

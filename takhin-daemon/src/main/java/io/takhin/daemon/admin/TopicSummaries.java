@@ -16,7 +16,6 @@ public final class TopicSummaries {
 
     private TopicSummaries() {}
 
-    /** The summary of a topic. */
     public static TopicSummary summary(Partitions backend, TopicState topic) {
         return new TopicSummary(
                 topic.name(),

@@ -152,7 +152,6 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The path of the directory. */
     Path path() {
         return path;
     }

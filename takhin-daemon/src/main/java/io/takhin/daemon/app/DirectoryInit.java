@@ -25,9 +25,6 @@ public final class DirectoryInit {
      * The result.
      *
      * @param changed whether the directory was new
-     * @param directory the directory
-     * @param nodeId its node
-     * @param clusterId its cluster
      * @param topics the number of converted topics
      */
     public record Prepared(boolean changed, Path directory, int nodeId, String clusterId, int topics) {}

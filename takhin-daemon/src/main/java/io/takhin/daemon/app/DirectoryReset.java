@@ -50,7 +50,6 @@ public final class DirectoryReset {
      * Deletes the node's files. The marker of its removal is deleted last, so that an interrupted reset can be
      * repeated.
      *
-     * @param path the directory
      * @param force whether to reset the directory of a node that was not removed
      * @param dryRun whether to check the request without changing anything
      * @return whether there was anything to delete

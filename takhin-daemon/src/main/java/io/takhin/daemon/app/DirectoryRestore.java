@@ -64,7 +64,6 @@ public final class DirectoryRestore {
     /**
      * The node for the directory.
      *
-     * @param id its id
      * @param raft its address for peers, {@code HOST:PORT}
      * @param dataGroups the permanent number of data groups of the new cluster
      * @param raftDir the directory for its Raft log, empty for the data directory
@@ -94,7 +93,6 @@ public final class DirectoryRestore {
     /**
      * The result.
      *
-     * @param clusterId the new cluster
      * @param bytes the size of the restored batches
      */
     public record Restored(String clusterId, long bytes) {}

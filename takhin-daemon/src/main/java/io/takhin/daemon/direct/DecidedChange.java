@@ -11,11 +11,8 @@ import java.util.Optional;
  * A change after its decision: what to log and apply, and the answer. The answer must wait until all commands on which
  * the decision depends are durable.
  *
- * @param pending the change
  * @param logged the command to log; empty if it was rejected, is a dry run or changes nothing
- * @param events the events of the command
  * @param after the resulting image
- * @param answer the answer
  */
 record DecidedChange<T>(
         PendingChange<T> pending,

@@ -61,7 +61,6 @@ final class DirectPartition {
         return readFailed.compareAndSet(false, true);
     }
 
-    /** Marks the partition as deleted. */
     void markDeleted() {
         deleted = true;
         refusal.set(new Rejection(Rejection.Reason.UNKNOWN_TOPIC, "topic of " + id() + " was deleted"));

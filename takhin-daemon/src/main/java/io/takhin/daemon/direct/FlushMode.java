@@ -12,7 +12,6 @@ sealed interface FlushMode {
     /** Answers first and flushes periodically. */
     record Periodic(IntervalFlusher flusher) implements FlushMode {}
 
-    /** Creates the mode of a policy. */
     static FlushMode of(FlushPolicy policy, FaultHandler faults) {
         return switch (policy) {
             case FlushPolicy.Always() -> new BeforeAnswer(new FlushPool());

@@ -46,7 +46,6 @@ record MetadataChange<T>(
                 true);
     }
 
-    /** Adds partitions to a topic. */
     static MetadataChange<TopicState> addPartitions(String topic, NewPartitions wanted) {
         return new MetadataChange<>(
                 (image, _) -> image.existing(topic)
@@ -56,7 +55,6 @@ record MetadataChange<T>(
                 true);
     }
 
-    /** Changes a topic's configs. */
     static MetadataChange<TopicState> alterConfigs(String topic, ConfigChange change) {
         return new MetadataChange<>(
                 (image, rules) -> image.existing(topic).flatMap(found -> {
@@ -72,7 +70,6 @@ record MetadataChange<T>(
                 PartitionCapacity.partitionsFor(change.set()) > 0);
     }
 
-    /** Deletes a topic. */
     static MetadataChange<TopicState> delete(String topic) {
         return new MetadataChange<>(
                 (image, _) -> image.existing(topic).map(found -> new MetadataCommand.DeleteTopic(found.id())),

@@ -8,12 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * A file named by 20 digits and a suffix.
- *
- * @param path the file
- * @param number its number
- */
+/** A file named by 20 digits and a suffix. */
 record NumberedFile(Path path, long number) {
 
     private static final Pattern DIGITS = Pattern.compile("[0-9]{20}");

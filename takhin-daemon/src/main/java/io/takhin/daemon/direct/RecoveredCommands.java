@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * The state of a command log's directory after a shutdown or crash.
  *
  * @param checkpoint the newest valid checkpoint
- * @param lastIndex index of the last command
  * @param last the segment to append to, if any
  */
 record RecoveredCommands(Checkpoint checkpoint, long lastIndex, Optional<CommandSegment> last) {

@@ -42,7 +42,6 @@ final class ServedPartitions {
         return partitions.values();
     }
 
-    /** The rejection for an unknown partition. */
     static Rejection unknown(MetadataImage image, PartitionId id) {
         return image.topic(id.topicId())
                 .map(topic -> new Rejection(

@@ -34,7 +34,6 @@ final class TrimRules {
         return Optional.empty();
     }
 
-    /** The start offset after the trim. */
     static long startAfter(PartitionLog log, long beforeOffset) {
         return Math.max(log.startOffset(), beforeOffset == HIGH_WATERMARK ? log.highWatermark() : beforeOffset);
     }

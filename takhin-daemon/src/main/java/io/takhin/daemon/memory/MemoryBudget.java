@@ -19,7 +19,6 @@ public final class MemoryBudget {
     private final List<StateLimit> limits = new CopyOnWriteArrayList<>();
     private final Set<MemoryShare> taken = EnumSet.noneOf(MemoryShare.class);
 
-    /** The budget of a heap. */
     public MemoryBudget(long heapBytes) {
         this.heapBytes = heapBytes;
     }

@@ -101,7 +101,6 @@ public final class StateLimit {
                 || ownerBytes.getAsLong() + bytes <= max / PERCENT * OWNER_PERCENT;
     }
 
-    /** Whether half of the limit is used. */
     boolean isHalfUsed() {
         return usedBytes.getAsLong() > bytesMax() / 2;
     }

@@ -9,7 +9,6 @@ import java.util.OptionalInt;
  * The current cluster as known to this node.
  *
  * @param clusterId its id, empty before it is formatted
- * @param nodeId this node
  * @param controllerId the metadata leader
  * @param nodes all members
  * @param ready whether this node can serve requests: the metadata group and the data groups have leaders
@@ -54,7 +53,6 @@ public record ClusterView(
      * @param raft its Raft address, host:port, empty without consensus
      * @param kafka its address for Kafka clients, host:port, empty without a listener
      * @param admin its address for admin clients, host:port
-     * @param voter whether it is a voter
      * @param alive whether it is reachable
      * @param version its version, empty if unknown
      * @param featureLevel the newest feature level that it supports, 0 if unknown

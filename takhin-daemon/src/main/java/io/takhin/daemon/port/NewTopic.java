@@ -6,7 +6,6 @@ import java.util.Map;
 /**
  * A topic to create.
  *
- * @param name its name
  * @param partitions the number of partitions, or {@link #DEFAULT} for the cluster's default
  * @param replicationFactor the replication factor, or {@link #DEFAULT} for the cluster's default
  * @param configs topic configs that differ from the defaults, by Kafka's names

@@ -3,7 +3,6 @@ package io.takhin.daemon.port;
 /**
  * A block of producer ids for one owner (KIP-98).
  *
- * @param first the first id
  * @param count the number of ids, 1 or more
  */
 public record ProducerIdBlock(long first, int count) {}

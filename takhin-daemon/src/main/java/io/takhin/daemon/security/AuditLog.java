@@ -41,7 +41,6 @@ public final class AuditLog implements AuditTrail {
     private final RepeatedEvents repeated;
     private final RepeatedEvents offsetChanges;
 
-    /** Creates an audit log. */
     public AuditLog() {
         this(
                 CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES),

@@ -62,7 +62,6 @@ public final class NodeCertificates implements NodeTls {
      * Reads the certificate from a data directory, if it exists.
      *
      * @param hosts names and IP addresses that clients connect to, for the certificate
-     * @param validity validity of new certificates
      * @throws IOException if the file is damaged or can't be read
      */
     public static NodeCertificates open(Path data, Set<String> hosts, Duration validity, InstantSource clock)
@@ -180,7 +179,6 @@ public final class NodeCertificates implements NodeTls {
         return Duration.ofMillis(Math.min(validity.toMillis() / 12, CHECK_MAX.toMillis()));
     }
 
-    /** Validity of new certificates. */
     Duration validity() {
         return validity;
     }

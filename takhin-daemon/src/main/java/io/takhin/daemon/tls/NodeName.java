@@ -10,14 +10,12 @@ import java.util.regex.Pattern;
  * The node that a certificate names, as the URI {@code takhin://CLUSTER/ID} among its alternative names.
  *
  * @param clusterId the cluster's id
- * @param nodeId the node's id
  */
 public record NodeName(String clusterId, int nodeId) {
 
     private static final int URI = 6;
     private static final Pattern FORM = Pattern.compile("takhin://([A-Za-z0-9_-]{1,64})/(\\d{1,9})");
 
-    /** The URI. */
     public String uri() {
         return "takhin://" + clusterId + "/" + nodeId;
     }

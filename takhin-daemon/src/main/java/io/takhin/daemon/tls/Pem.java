@@ -75,7 +75,6 @@ public final class Pem {
         }
     }
 
-    /** A PEM block. */
     public static String block(String label, byte[] content) {
         var encoder = Base64.getMimeEncoder(64, new byte[] {'\n'});
         return "-----BEGIN " + label + "-----\n" + encoder.encodeToString(content) + "\n-----END " + label + "-----\n";

@@ -10,8 +10,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /**
  * The history of a Raft group on this node: its newest checkpoint and the entries in its Raft log.
  *
- * @param state the applied state
- * @param checkpointer its checkpoints
  * @param log its Raft log
  * @param peers the other members
  */

@@ -93,7 +93,6 @@ public interface RaftGroupMachine {
     /**
      * An entry as it was applied.
      *
-     * @param term its term
      * @param bytes its content
      */
     record Entry(long term, ByteBuffer bytes) {}

@@ -98,7 +98,6 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         return appliedIndex;
     }
 
-    /** The group's id. */
     public UUID id() {
         return id;
     }

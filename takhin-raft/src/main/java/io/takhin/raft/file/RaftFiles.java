@@ -97,7 +97,6 @@ public final class RaftFiles {
         return name.startsWith(OPEN) ? Long.MAX_VALUE : Long.parseLong(name.substring(name.indexOf('-') + 1));
     }
 
-    /** Writes the configuration of this entry to that file. */
     static void writeConfiguration(Path current, LogEntryProto entry) throws IOException {
         DurableFiles.replace(configuration(current), entry.toByteArray());
     }

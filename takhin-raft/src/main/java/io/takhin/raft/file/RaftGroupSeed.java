@@ -37,7 +37,6 @@ public final class RaftGroupSeed {
      *
      * @param groups the server's directory
      * @param partial a directory for incomplete logs, on the same file system
-     * @param id the group
      * @param peers the group's initial voters, in the same order on each; empty on a node that was added later
      */
     public static void create(Path groups, Path partial, UUID id, List<RaftMember> peers) throws IOException {

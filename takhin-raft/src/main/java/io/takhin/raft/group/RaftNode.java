@@ -158,7 +158,6 @@ public final class RaftNode implements AutoCloseable {
         new LeaderCommands(this, RatisForms.group(group), peers).transfer(leader, to, timeout);
     }
 
-    /** The id of this node. */
     public int nodeId() {
         return nodeId;
     }

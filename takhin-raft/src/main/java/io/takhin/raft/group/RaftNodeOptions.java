@@ -6,7 +6,6 @@ import java.time.Duration;
 /**
  * Settings of a node's Raft server.
  *
- * @param nodeId the node
  * @param logs the directory of the Raft logs, with one directory for each Raft group
  * @param removedLogs where the logs of removed groups are moved to
  * @param beganAlone whether the cluster began with this node as its only voter

@@ -62,14 +62,12 @@ public class RaftReplica {
      * The leader of a term.
      *
      * @param leader the node id, empty if unknown
-     * @param term the term
      */
     public record Leadership(OptionalInt leader, int term) {}
 
     /**
      * A follower as its leader knows it.
      *
-     * @param nodeId the node
      * @param matchIndex the last entry that is on its disk
      * @param silentMs time since its last answer, in ms
      */
@@ -94,7 +92,6 @@ public class RaftReplica {
         return states.name();
     }
 
-    /** The id of this node. */
     public final int nodeId() {
         return node.nodeId();
     }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * The identity of a node towards its peers, exchanged in both directions at the start of every connection.
  *
  * @param clusterId its cluster, empty before it belongs to one
- * @param nodeId its id
  * @param incarnation drawn with its data directory
  * @param joinedIndex the newest entry of the metadata's log when it was added, 0 for a first voter: the later of two
  *     incarnations of a node is the one that the cluster added

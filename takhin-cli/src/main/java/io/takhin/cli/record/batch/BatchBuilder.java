@@ -27,8 +27,6 @@ public final class BatchBuilder {
     /**
      * Identifies a batch, so that the log can drop duplicates (KIP-98).
      *
-     * @param producerId producer id
-     * @param producerEpoch producer epoch
      * @param baseSequence sequence of the first record in the partition
      */
     public record Stamp(long producerId, int producerEpoch, int baseSequence) {}

@@ -11,7 +11,6 @@ public final class Murmur2 {
 
     private Murmur2() {}
 
-    /** The partition of a key. */
     public static int partition(Slice key, int partitions) {
         return (hash(key.array(), key.offset(), key.size()) & 0x7fffffff) % partitions;
     }

@@ -10,7 +10,6 @@ import java.util.Optional;
  * What one stream reads. With {@code --tail}, further passes read a partition back until it has enough records:
  * transactions and compaction leave offsets without a record.
  *
- * @param request the request
  * @param offsets number of offsets that it reads of each partition, 0 without {@code --tail}
  * @param missing number of records to find in each partition, 0 without {@code --tail}
  */

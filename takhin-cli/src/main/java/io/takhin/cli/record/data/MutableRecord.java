@@ -45,12 +45,10 @@ public final class MutableRecord {
         return topic;
     }
 
-    /** The key. */
     public Slice key() {
         return key;
     }
 
-    /** The value. */
     public Slice value() {
         return value;
     }
@@ -60,12 +58,10 @@ public final class MutableRecord {
         return headerCount;
     }
 
-    /** The name of a header. */
     public Slice headerName(int index) {
         return headerNames.get(index);
     }
 
-    /** The value of a header. */
     public Slice headerValue(int index) {
         return headerValues.get(index);
     }

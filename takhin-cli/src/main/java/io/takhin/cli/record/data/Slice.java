@@ -28,17 +28,14 @@ public final class Slice {
         set(other.array, other.offset, other.length);
     }
 
-    /** Sets it to null. */
     public void setNull() {
         set(NONE, 0, -1);
     }
 
-    /** Whether it is null. */
     public boolean isNull() {
         return length < 0;
     }
 
-    /** The array. */
     public byte[] array() {
         return array;
     }

@@ -11,7 +11,6 @@ final class FieldBytes {
 
     private FieldBytes() {}
 
-    /** Size of a field of this length in the input. */
     static long sizeInInput(Part.Encoding encoding, long length) {
         return switch (encoding) {
             case RAW, JSON -> length;

@@ -13,7 +13,6 @@ final class Lengths {
     private long value;
     private long headers;
 
-    /** Clears all lengths. */
     void clear() {
         topic = UNKNOWN;
         headers = UNKNOWN;

@@ -77,7 +77,6 @@ public enum NumberForm {
         return radix;
     }
 
-    /** Returns the form of this name. */
     static Optional<NumberForm> named(String name) {
         return Arrays.stream(values())
                 .filter(form -> form.name().toLowerCase(Locale.ROOT).equals(name))

@@ -76,7 +76,6 @@ public sealed interface Part {
      * A field with bytes.
      *
      * @param content the field
-     * @param encoding its encoding
      */
     record Bytes(Content content, Encoding encoding) implements Part {}
 

@@ -25,7 +25,6 @@ final class Commits {
     /**
      * A written record.
      *
-     * @param partition its partition
      * @param next the offset to commit once it is acknowledged
      * @param revocations how often the partition had been revoked when the record was written
      */

@@ -127,7 +127,6 @@ public final class JsonCursor {
         }
     }
 
-    /** Skips a value. */
     public void skipValue() {
         skipValue(0);
     }

@@ -5,8 +5,6 @@ package io.takhin.cli.record.produce;
  *
  * @param writer the writer that sends it
  * @param ticket its id on the stream, increasing
- * @param partition its partition
- * @param bytes the batch
  * @param records number of records
  * @param inputBytes size of their keys and values
  */

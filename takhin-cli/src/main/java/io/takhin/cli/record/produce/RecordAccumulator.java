@@ -35,7 +35,6 @@ final class RecordAccumulator {
      * Defaults and overrides for the fields of records.
      *
      * @param topic topic for all records, overriding their own
-     * @param partition partition for all records
      * @param keepPartition whether to use a record's own partition
      * @param key default key
      * @param headers headers added to each record

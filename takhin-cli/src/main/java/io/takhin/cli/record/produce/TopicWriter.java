@@ -45,7 +45,6 @@ final class TopicWriter implements AutoCloseable {
         this.opened = first.opened();
     }
 
-    /** The topic. */
     String topic() {
         return topic;
     }

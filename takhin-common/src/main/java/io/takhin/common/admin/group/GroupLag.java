@@ -9,7 +9,6 @@ public final class GroupLag {
 
     private GroupLag() {}
 
-    /** The total lag of partitions. */
     public static long total(List<Partition> partitions) {
         return partitions.stream().mapToLong(Partition::lag).sum();
     }

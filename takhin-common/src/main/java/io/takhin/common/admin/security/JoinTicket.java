@@ -10,8 +10,6 @@ import java.util.List;
  *
  * @param id the token's id
  * @param secret its secret part
- * @param nodeId the id of the new node
- * @param clusterId the cluster
  * @param authorityHash SHA-256 of the cluster's certificate authority, hexadecimal: the new node trusts no other
  * @param members admin addresses of members, each HOST:PORT
  */

@@ -9,11 +9,9 @@ import java.util.List;
 /** The methods for users, permissions and certificates. */
 public final class SecurityMethods {
 
-    /** Lists users. */
     public static final AdminMethod<UserList.Request, UserList.Reply> USER_LIST = new AdminMethod<>(
             "user.list", UserList.Request.class, UserList.Reply.class, READ, "Lists the cluster's users by name.");
 
-    /** Creates a user or changes the password. */
     public static final AdminMethod<UserPut.Request, UserPut.Reply> USER_PUT = new AdminMethod<>(
             "user.put",
             UserPut.Request.class,
@@ -21,7 +19,6 @@ public final class SecurityMethods {
             CHANGE,
             "Creates a user, or changes a user's password.");
 
-    /** Deletes users. */
     public static final AdminMethod<UserDelete.Request, UserDelete.Reply> USER_DELETE = new AdminMethod<>(
             "user.delete",
             UserDelete.Request.class,
@@ -29,11 +26,9 @@ public final class SecurityMethods {
             CHANGE,
             "Deletes users and closes their connections.");
 
-    /** Lists the access control list. */
     public static final AdminMethod<AclList.Request, AclList.Reply> ACL_LIST = new AdminMethod<>(
             "acl.list", AclList.Request.class, AclList.Reply.class, READ, "Lists the access control list.");
 
-    /** Changes the access control list. */
     public static final AdminMethod<AclAlter.Request, AclAlter.Reply> ACL_ALTER = new AdminMethod<>(
             "acl.alter",
             AclAlter.Request.class,
@@ -41,11 +36,9 @@ public final class SecurityMethods {
             CHANGE,
             "Adds and removes entries of the access control list in one atomic change.");
 
-    /** Lists quotas. */
     public static final AdminMethod<QuotaList.Request, QuotaList.Reply> QUOTA_LIST = new AdminMethod<>(
             "quota.list", QuotaList.Request.class, QuotaList.Reply.class, READ, "Lists the quotas of clients.");
 
-    /** Changes a quota. */
     public static final AdminMethod<QuotaAlter.Request, QuotaAlter.Reply> QUOTA_ALTER = new AdminMethod<>(
             "quota.alter",
             QuotaAlter.Request.class,
@@ -53,7 +46,6 @@ public final class SecurityMethods {
             CHANGE,
             "Sets and removes limits on what clients can use of each node.");
 
-    /** Describes the cluster's security settings. */
     public static final AdminMethod<SecurityStatus.Request, SecurityStatus> SECURITY_STATUS = new AdminMethod<>(
             "security.status",
             SecurityStatus.Request.class,
@@ -61,7 +53,6 @@ public final class SecurityMethods {
             READ,
             "Returns the cluster's security settings.");
 
-    /** Lists clients without a login. */
     public static final AdminMethod<AnonymousClientList.Request, AnonymousClientList.Reply> ANONYMOUS_CLIENTS =
             new AdminMethod<>(
                     "security.anonymous-clients",
@@ -70,7 +61,6 @@ public final class SecurityMethods {
                     READ,
                     "Lists clients of the answering node that sent requests without a login.");
 
-    /** Sets the authorization mode. */
     public static final AdminMethod<SecurityAuthorize.Request, SecurityAuthorize.Reply> SECURITY_AUTHORIZE =
             new AdminMethod<>(
                     "security.authorize",
@@ -79,7 +69,6 @@ public final class SecurityMethods {
                     CHANGE,
                     "Sets the authorization mode: whether permissions are ignored, logged or enforced.");
 
-    /** Logs in. */
     public static final AdminMethod<UserLogin.Request, TokenCreate.Reply> LOGIN = new AdminMethod<>(
             "login",
             UserLogin.Request.class,
@@ -87,7 +76,6 @@ public final class SecurityMethods {
             CHANGE,
             "Checks a user's password and returns a token that is valid for 12 hours.");
 
-    /** Creates a token. */
     public static final AdminMethod<TokenCreate.Request, TokenCreate.Reply> TOKEN_CREATE = new AdminMethod<>(
             "token.create",
             TokenCreate.Request.class,
@@ -95,15 +83,12 @@ public final class SecurityMethods {
             CHANGE,
             "Creates a token for a user, for use in scripts.");
 
-    /** Lists tokens. */
     public static final AdminMethod<TokenList.Request, TokenList.Reply> TOKEN_LIST = new AdminMethod<>(
             "token.list", TokenList.Request.class, TokenList.Reply.class, READ, "Lists valid tokens.");
 
-    /** Revokes a token. */
     public static final AdminMethod<TokenRevoke.Request, TokenRevoke.Reply> TOKEN_REVOKE = new AdminMethod<>(
             "token.revoke", TokenRevoke.Request.class, TokenRevoke.Reply.class, CHANGE, "Revokes a token immediately.");
 
-    /** Creates the certificate authority. */
     public static final AdminMethod<AuthorityCreate.Request, AuthorityCreate.Reply> AUTHORITY_CREATE =
             new AdminMethod<>(
                     "security.create-authority",
@@ -113,7 +98,6 @@ public final class SecurityMethods {
                     "Creates the certificate authority of an existing cluster, which then issues certificates to its"
                             + " nodes.");
 
-    /** Makes nodes require TLS. */
     public static final AdminMethod<NodeTlsRequire.Request, NodeTlsRequire.Reply> NODE_TLS_REQUIRE = new AdminMethod<>(
             "security.require-node-tls",
             NodeTlsRequire.Request.class,
@@ -121,7 +105,6 @@ public final class SecurityMethods {
             CHANGE,
             "Makes nodes accept only TLS connections from each other. This can't be undone.");
 
-    /** Creates a join token. */
     public static final AdminMethod<JoinTokenCreate.Request, JoinTokenCreate.Reply> JOIN_TOKEN = new AdminMethod<>(
             "security.join-token",
             JoinTokenCreate.Request.class,
@@ -129,7 +112,6 @@ public final class SecurityMethods {
             CHANGE,
             "Creates a token that admits one new node and is valid for an hour.");
 
-    /** Admits a node. */
     public static final AdminMethod<NodeJoin.Request, NodeJoin.Reply> JOIN = new AdminMethod<>(
             "security.join",
             NodeJoin.Request.class,

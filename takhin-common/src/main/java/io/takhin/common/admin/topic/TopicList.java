@@ -30,7 +30,6 @@ public final class TopicList {
             @Doc("Whether there are topics that the caller may not see; absent in replies of older releases.") @Nullable
             Boolean incomplete) {
 
-        /** A list of all topics. */
         public Reply(List<TopicSummary> topics) {
             this(topics, false);
         }

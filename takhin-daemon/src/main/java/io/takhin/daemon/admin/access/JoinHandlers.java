@@ -30,7 +30,6 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
     private static final Duration TTL = Duration.ofHours(1);
     private static final Duration CATCH_UP_MAX = Duration.ofMinutes(30);
 
-    /** Method security.join-token. */
     public JoinTokenCreate.Reply createToken(JoinTokenCreate.Request request, Call call) {
         if (request.nodeId() < 0) {
             throw TakhinException.of(ErrorCode.USAGE, "node id " + request.nodeId() + " is negative");

@@ -21,7 +21,6 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
     private static final Duration LOGIN_TTL = Duration.ofHours(12);
     private static final Duration TTL_MAX = Duration.ofDays(3650);
 
-    /** Method login. */
     public TokenCreate.Reply login(UserLogin.Request request, Call call) {
         var user = request.user();
         var address = call.caller().address();
@@ -42,7 +41,6 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
         throw TakhinException.of(ErrorCode.UNAUTHENTICATED, "wrong user name or password");
     }
 
-    /** Method token.create. */
     public TokenCreate.Reply create(TokenCreate.Request request, Call call) {
         var ttl = Duration.ofMillis(request.ttlMs());
         if (ttl.isNegative() || ttl.isZero() || ttl.compareTo(TTL_MAX) > 0) {
@@ -67,7 +65,6 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
         return new TokenCreate.Reply(token.id(), stored.user(), time(stored.expiresAtMs()), token.text());
     }
 
-    /** Method token.list. */
     public TokenList.Reply list(TokenList.Request request, Call call) {
         long now = security.clock().millis();
         return new TokenList.Reply(backend.metadata().security().tokens().entrySet().stream()
@@ -80,7 +77,6 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
                 .toList());
     }
 
-    /** Method token.revoke. */
     public TokenRevoke.Reply revoke(TokenRevoke.Request request, Call call) {
         var token = call.read(backend.refresh(call.left())).security().tokens().get(request.id());
         if (token == null) {

@@ -27,7 +27,6 @@ import java.util.stream.Collectors;
 /** Methods group.list, group.describe and group.delete. */
 public record ConsumerGroupMethods(ClusterState backend, ConsumerGroupAdmin groups) {
 
-    /** Method group.list. */
     public GroupList.Reply list(GroupList.Request request, Call call) {
         return new GroupList.Reply(call.read(groups.list(call.left())).stream()
                 .map(group -> new GroupSummary(
@@ -35,7 +34,6 @@ public record ConsumerGroupMethods(ClusterState backend, ConsumerGroupAdmin grou
                 .toList());
     }
 
-    /** Method group.describe. */
     public GroupDescription describe(GroupDescribe.Request request, Call call) {
         var found = new ConsumerGroups(backend, groups).describe(request.name(), call);
         var group = found.group();
@@ -69,7 +67,6 @@ public record ConsumerGroupMethods(ClusterState backend, ConsumerGroupAdmin grou
                 .toList();
     }
 
-    /** Method group.delete. */
     public GroupDelete.Reply delete(GroupDelete.Request request, Call call) {
         if (request.names().isEmpty()) {
             throw TakhinException.of(ErrorCode.USAGE, "no group specified");

@@ -11,12 +11,10 @@ import io.takhin.daemon.port.Metadata;
 /** Methods acl.list, acl.alter and security.authorize. */
 public record AclHandlers(Metadata backend) {
 
-    /** Method acl.list. */
     public AclList.Reply list(AclList.Request request, Call call) {
         return new AclList.Reply(backend.metadata().security().acls());
     }
 
-    /** Method acl.alter. */
     public AclAlter.Reply alter(AclAlter.Request request, Call call) {
         var before = call.read(backend.refresh(call.left())).security().acls();
         call.change(
@@ -33,7 +31,6 @@ public record AclHandlers(Metadata backend) {
                 request.dryRun());
     }
 
-    /** Method security.authorize. */
     public SecurityAuthorize.Reply authorize(SecurityAuthorize.Request request, Call call) {
         var before = call.read(backend.refresh(call.left())).security().authorization();
         call.change(

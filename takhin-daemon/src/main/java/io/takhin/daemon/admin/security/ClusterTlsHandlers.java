@@ -35,7 +35,6 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
             TimeUnit.MILLISECONDS,
             attempt -> Thread.ofVirtual().name("takhin-certificate-check").start(attempt));
 
-    /** Method security.status. */
     public SecurityStatus status(SecurityStatus.Request request, Call call) {
         var security = backend.metadata().security();
         var authority = security.authority();
@@ -72,7 +71,6 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
         return security.nodeTls() ? SecurityStatus.NodeTls.REQUIRED : SecurityStatus.NodeTls.AVAILABLE;
     }
 
-    /** Method security.create-authority. */
     public AuthorityCreate.Reply createAuthority(AuthorityCreate.Request request, Call call) {
         var image = call.read(backend.refresh(call.left()));
         var known = image.security().authority();

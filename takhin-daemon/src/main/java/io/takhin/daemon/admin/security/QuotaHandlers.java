@@ -18,14 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** Methods quota.list and quota.alter. */
 public record QuotaHandlers(Metadata backend) {
 
-    /** Method quota.list. */
     public QuotaList.Reply list(QuotaList.Request request, Call call) {
         return new QuotaList.Reply(backend.metadata().security().clientQuotas().stream()
                 .map(ClientQuota::view)
                 .toList());
     }
 
-    /** Method quota.alter. */
     public QuotaAlter.Reply alter(QuotaAlter.Request request, Call call) {
         var asked = request.quota();
         var clients = new ClientQuota(

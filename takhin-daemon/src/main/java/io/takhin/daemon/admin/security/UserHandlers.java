@@ -38,7 +38,6 @@ public final class UserHandlers {
         this.audit = security.audit();
     }
 
-    /** Method user.list. */
     public UserList.Reply list(UserList.Request request, Call call) {
         var security = backend.metadata().security();
         return new UserList.Reply(security.users().entrySet().stream()
@@ -49,7 +48,6 @@ public final class UserHandlers {
                 .toList());
     }
 
-    /** Method user.put. */
     public UserPut.Reply put(UserPut.Request request, Call call) {
         var name = request.name();
         var password = request.password();
@@ -131,7 +129,6 @@ public final class UserHandlers {
         }
     }
 
-    /** Method user.delete. */
     public UserDelete.Reply delete(UserDelete.Request request, Call call) {
         if (security(call).keysOf(request.name()).isEmpty()) {
             if (!request.ifExists()) {

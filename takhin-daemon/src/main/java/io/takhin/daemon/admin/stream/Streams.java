@@ -45,7 +45,6 @@ public final class Streams {
                 new WatchHandler(states, ports.state(), options.memory().requests()));
     }
 
-    /** Whether a path is that of a stream. */
     public boolean serves(String path) {
         return byPath.containsKey(path);
     }

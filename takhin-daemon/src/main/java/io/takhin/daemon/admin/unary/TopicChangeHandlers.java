@@ -40,7 +40,6 @@ import java.util.TreeSet;
  */
 public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quotas quotas) {
 
-    /** Method topic.create. */
     public TopicCreate.Reply create(TopicCreate.Request request, Call call) {
         if (request.partitions() < 0 || request.replicationFactor() < 0) {
             throw TakhinException.of(
@@ -110,7 +109,6 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         return differences;
     }
 
-    /** Method topic.alter. */
     public TopicAlter.Reply alter(TopicAlter.Request request, Call call) {
         if (request.set().isEmpty() && request.remove().isEmpty()) {
             throw TakhinException.of(ErrorCode.USAGE, "no configs to set or remove");
@@ -138,7 +136,6 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 differences);
     }
 
-    /** Method topic.add-partitions. */
     public TopicAddPartitions.Reply addPartitions(TopicAddPartitions.Request request, Call call) {
         int before = call.read(backend.topic(TopicSummaries.requireName(request.name()), call.left()))
                 .partitionCount();
@@ -181,7 +178,6 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         }
     }
 
-    /** Method topic.delete. */
     public TopicDelete.Reply delete(TopicDelete.Request request, Call call) {
         if (request.names().isEmpty()) {
             throw TakhinException.of(ErrorCode.USAGE, "no topic specified");

@@ -32,7 +32,6 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
     private static final PartitionReplicas UNKNOWN_REPLICAS =
             new PartitionReplicas(OptionalInt.empty(), -1, List.of(), List.of());
 
-    /** Method topic.list. */
     public TopicList.Reply list(TopicList.Request request, Call call) {
         return new TopicList.Reply(call.read(backend.refresh(call.left())).topicsByName().stream()
                 .filter(topic -> request.internal() || !TopicSummaries.isInternal(topic))
@@ -40,7 +39,6 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
                 .toList());
     }
 
-    /** Method topic.describe. */
     public TopicDescription describe(TopicDescribe.Request request, Call call) {
         var topic = call.read(backend.topic(TopicSummaries.requireName(request.name()), call.left()));
         var offline = backend.offlineReplicas().stream()
@@ -93,7 +91,6 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         return nodes.stream().map(String::valueOf).toList();
     }
 
-    /** Method topic.definitions. */
     public TopicDefinitions.Reply definitions(TopicDefinitions.Request request, Call call) {
         if (request.names().size() > TopicDefinitions.TOPICS_MAX) {
             throw TakhinException.of(

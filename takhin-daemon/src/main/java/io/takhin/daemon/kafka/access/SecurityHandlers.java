@@ -11,7 +11,6 @@ public final class SecurityHandlers {
 
     private SecurityHandlers() {}
 
-    /** Creates all handlers. */
     public static List<ApiHandler<?>> of(Metadata backend) {
         var acls = new AclHandlers(backend);
         var quotas = new QuotaHandlers(backend);

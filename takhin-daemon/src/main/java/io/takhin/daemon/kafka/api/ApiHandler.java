@@ -12,7 +12,6 @@ import org.apache.kafka.common.requests.RequestContext;
  */
 public interface ApiHandler<T extends AbstractRequest> {
 
-    /** The API. */
     ApiKeys key();
 
     /** The highest supported version, which is also advertised. By default Kafka's latest stable one. */

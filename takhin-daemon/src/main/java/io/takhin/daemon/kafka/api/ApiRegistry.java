@@ -53,7 +53,6 @@ public final class ApiRegistry {
         return handler != null && key.oldestVersion() <= version && version <= handler.versionMax();
     }
 
-    /** The handler of an API. */
     public Optional<ApiHandler<?>> handler(ApiKeys key) {
         return Optional.ofNullable(handlers.get(key));
     }

@@ -9,10 +9,8 @@ import org.apache.kafka.security.authorizer.AclEntry;
  */
 public final class AuthorizedOperations {
 
-    /** Operations on the cluster. */
     public static final int CLUSTER = bits(ResourceType.CLUSTER);
 
-    /** Operations on a topic. */
     public static final int TOPIC = bits(ResourceType.TOPIC);
 
     /** Operations on a consumer group. */

@@ -26,7 +26,6 @@ public final class Brokers {
                 .toList();
     }
 
-    /** Finds a broker by id. */
     public static Optional<Node> find(ClusterView view, int id, ListenerName listener) {
         return view.nodes().stream()
                 .filter(node -> node.id() == id && !node.kafka(listener.value()).isEmpty())

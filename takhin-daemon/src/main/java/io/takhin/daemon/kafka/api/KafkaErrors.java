@@ -10,7 +10,6 @@ public final class KafkaErrors {
 
     private KafkaErrors() {}
 
-    /** The error code for a reason. */
     public static Errors of(Rejection.Reason reason) {
         return switch (reason) {
             case UNAUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;

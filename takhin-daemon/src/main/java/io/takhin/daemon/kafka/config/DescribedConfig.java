@@ -7,7 +7,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 /**
  * A config of a resource.
  *
- * @param name its name
  * @param value the effective value
  * @param source where the effective value is set
  * @param type the type of its value
@@ -34,7 +33,6 @@ public record DescribedConfig(
      *
      * @param name the config's name in this source
      * @param value its value in this source
-     * @param source the source
      */
     public record Synonym(String name, String value, ConfigSource source) {}
 }

@@ -11,7 +11,6 @@ import org.apache.kafka.common.requests.ApiError;
 /** The configs of one resource type. Thread-safe. */
 public interface ResourceConfigs {
 
-    /** The resource type. */
     ConfigResource.Type type();
 
     /** All configs of a resource, by name. */

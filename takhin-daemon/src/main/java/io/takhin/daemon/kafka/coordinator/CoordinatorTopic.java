@@ -35,7 +35,6 @@ public final class CoordinatorTopic {
         this.topic = new NewTopic(name, partitions, NewTopic.DEFAULT, configs);
     }
 
-    /** The topic's name. */
     public String name() {
         return topic.name();
     }

@@ -41,12 +41,10 @@ public final class SkippedRecords {
         return all;
     }
 
-    /** The keys of a partition's skipped records. */
     synchronized List<ByteBuffer> keys(TopicPartition partition) {
         return List.copyOf(offsets.getOrDefault(partition, Map.of()).keySet());
     }
 
-    /** The partitions with skipped records. */
     synchronized List<TopicPartition> partitions() {
         return List.copyOf(offsets.keySet());
     }

@@ -239,7 +239,6 @@ public final class StateLogs implements PartitionWriter {
     /**
      * The producer of a transaction.
      *
-     * @param producerId its producer id
      * @param epoch its producer epoch
      */
     public record Writer(long producerId, short epoch) {}

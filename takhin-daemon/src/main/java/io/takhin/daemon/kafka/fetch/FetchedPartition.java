@@ -7,7 +7,6 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * The result for one partition of a Fetch.
  *
- * @param key the partition
  * @param data its part of the response
  * @param behind whether this replica lags behind the requested offset, which the client knows from another replica
  */

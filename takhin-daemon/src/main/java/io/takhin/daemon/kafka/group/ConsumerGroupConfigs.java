@@ -47,7 +47,6 @@ final class ConsumerGroupConfigs implements ResourceConfigs {
         this.defaults = defaults(coordinator);
     }
 
-    /** The defaults of consumer groups. */
     static Map<String, Object> defaults(GroupCoordinatorConfig coordinator) {
         var all = new HashMap<String, Object>(coordinator.extractConsumerGroupConfigMap());
         all.put(GroupConfig.CONSUMER_ASSIGNMENT_INTERVAL_MS_CONFIG, coordinator.consumerGroupAssignmentIntervalMs());

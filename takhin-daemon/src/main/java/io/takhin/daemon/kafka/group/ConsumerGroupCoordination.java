@@ -145,7 +145,6 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         return topic;
     }
 
-    /** The logs of the consumer groups. */
     public StateLogs logs() {
         return logs;
     }

@@ -31,7 +31,6 @@ final class ConnectionLimits {
         return slots.acquire(address, close);
     }
 
-    /** The limit of connections. */
     int connectionsMax() {
         return slots.max();
     }

@@ -114,7 +114,6 @@ final class KafkaListener implements AutoCloseable {
         }
     }
 
-    /** Its name. */
     String name() {
         return settings.name();
     }

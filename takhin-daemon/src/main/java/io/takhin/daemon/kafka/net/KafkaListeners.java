@@ -98,7 +98,6 @@ public final class KafkaListeners implements AutoCloseable {
         return all.getFirst().port();
     }
 
-    /** The port of a listener. */
     public int port(String name) {
         return named(name).port();
     }

@@ -74,7 +74,6 @@ final class QuotaManagers implements AutoCloseable {
         return mutations;
     }
 
-    /** New connections. */
     ConnectionRates connections() {
         return connections;
     }

@@ -75,7 +75,6 @@ public final class SaslUsers {
         return cluster.get();
     }
 
-    /** Whether a user exists. */
     boolean exists(String name) {
         return cluster.get().users().containsKey(name) || passwords.containsKey(name);
     }

@@ -24,7 +24,6 @@ public final class ProducerIds {
     private long endExclusive;
     private boolean requesting;
 
-    /** Creates it. */
     public ProducerIds(Metadata backend) {
         this.backend = backend;
     }

@@ -28,7 +28,6 @@ public final class CommittedBatches {
 
     private record Aborted(long from, long before) {}
 
-    /** Creates it for a topic. */
     public CommittedBatches(String topic) {
         this.topic = topic;
     }

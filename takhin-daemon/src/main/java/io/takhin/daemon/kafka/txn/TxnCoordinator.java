@@ -107,7 +107,6 @@ public final class TxnCoordinator implements AutoCloseable {
                 TxnCoordinator::tooMuchState);
     }
 
-    /** Adds partitions to a transaction. */
     CompletableFuture<Answer> add(
             String id, Caller caller, Set<TopicPartition> partitions, TransactionVersion version) {
         return parts.sizes.admit(

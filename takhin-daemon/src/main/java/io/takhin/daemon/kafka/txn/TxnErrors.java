@@ -11,7 +11,6 @@ final class TxnErrors {
 
     private TxnErrors() {}
 
-    /** The error code for a failure. */
     static Errors of(Throwable failure) {
         var cause = Errors.maybeUnwrapException(failure);
         var error = Errors.forException(cause);

@@ -29,7 +29,6 @@ public record TxnSettings(
         Duration markerRetry,
         int threads) {
 
-    /** The defaults. */
     public static TxnSettings defaults() {
         return new TxnSettings(
                 50,

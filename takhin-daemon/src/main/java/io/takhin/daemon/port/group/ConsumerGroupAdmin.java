@@ -36,7 +36,6 @@ public interface ConsumerGroupAdmin {
     /**
      * A consumer group.
      *
-     * @param name its name
      * @param protocol classic or consumer (KIP-848)
      * @param state its state, named as in Kafka
      * @param coordinator the node id of its coordinator
@@ -46,7 +45,6 @@ public interface ConsumerGroupAdmin {
     /**
      * A consumer group with its members.
      *
-     * @param group the consumer group
      * @param assignor the assignor, empty without members
      * @param members in no particular order
      */
@@ -55,7 +53,6 @@ public interface ConsumerGroupAdmin {
     /**
      * A member.
      *
-     * @param id its id
      * @param instance its group.instance.id (KIP-345)
      * @param client its client id
      * @param host its last client address
@@ -74,7 +71,6 @@ public interface ConsumerGroupAdmin {
     /**
      * A committed offset.
      *
-     * @param partition the partition
      * @param offset the next offset to read
      */
     record Committed(NamedPartition partition, long offset) {}

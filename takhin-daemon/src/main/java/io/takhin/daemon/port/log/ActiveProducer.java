@@ -5,7 +5,6 @@ import java.util.OptionalLong;
 /**
  * The state of an idempotent or transactional producer in a log (KIP-98, KIP-664).
  *
- * @param producerId its id
  * @param epoch its highest epoch
  * @param lastSequence the sequence number of its last record, -1 if unknown
  * @param lastTimestampMs time of its last write, in ms since the epoch

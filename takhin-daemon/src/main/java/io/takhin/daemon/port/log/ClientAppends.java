@@ -35,7 +35,6 @@ public final class ClientAppends {
     private final AccessControl access;
     private final TransactionalAppends transactional;
 
-    /** Appends to {@code records}. */
     public ClientAppends(
             ClusterState state, RecordBatches records, AccessControl access, TransactionalAppends transactional) {
         this.state = state;

@@ -13,7 +13,6 @@ public abstract class ForwardingPartitionLog implements PartitionLog {
 
     private final PartitionLog log;
 
-    /** Forwards to {@code log}. */
     protected ForwardingPartitionLog(PartitionLog log) {
         this.log = log;
     }

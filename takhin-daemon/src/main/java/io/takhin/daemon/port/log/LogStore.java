@@ -31,7 +31,6 @@ public interface LogStore extends AutoCloseable {
     /** The log of a partition, if this node has it. */
     Optional<PartitionLog> log(PartitionId partition);
 
-    /** The partitions of all logs. */
     Set<PartitionId> partitions();
 
     /** Applies a topic's configs to its logs. */

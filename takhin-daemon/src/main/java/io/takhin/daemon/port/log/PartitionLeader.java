@@ -4,6 +4,5 @@ package io.takhin.daemon.port.log;
  * Whether this node leads a partition.
  *
  * @param here true once it leads and has everything that was acknowledged before
- * @param epoch the leader epoch
  */
 public record PartitionLeader(boolean here, int epoch) {}

@@ -15,7 +15,6 @@ import java.util.List;
  */
 public interface PartitionLog {
 
-    /** The partition. */
     PartitionId id();
 
     /**

@@ -8,9 +8,7 @@ import java.util.OptionalInt;
  * The leader and replicas of a partition, which a node knows as soon as it knows the topic.
  *
  * @param leader the leader's node id, if known
- * @param leaderEpoch the leader epoch
  * @param replicas the nodes with a replica
- * @param inSync the in-sync replicas
  */
 public record PartitionReplicas(OptionalInt leader, int leaderEpoch, List<Integer> replicas, List<Integer> inSync) {
 

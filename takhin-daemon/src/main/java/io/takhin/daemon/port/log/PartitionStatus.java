@@ -7,7 +7,6 @@ import java.util.OptionalInt;
  * The state of a partition on this node.
  *
  * @param leader the leader's node id, if known; this node's only once it has everything that was acknowledged before
- * @param leaderEpoch the leader epoch
  * @param replicas the nodes with a replica
  * @param inSync the in-sync replicas
  * @param startOffset the first offset

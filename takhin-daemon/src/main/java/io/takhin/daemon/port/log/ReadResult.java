@@ -19,11 +19,6 @@ public record ReadResult(
         aborted = List.copyOf(aborted);
     }
 
-    /**
-     * An aborted transaction.
-     *
-     * @param producerId its producer
-     * @param firstOffset its first offset
-     */
+    /** An aborted transaction. */
     public record AbortedTxn(long producerId, long firstOffset) {}
 }

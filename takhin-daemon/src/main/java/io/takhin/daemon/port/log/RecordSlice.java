@@ -10,7 +10,6 @@ import java.nio.channels.WritableByteChannel;
  */
 public interface RecordSlice {
 
-    /** Its size, in bytes. */
     int sizeBytes();
 
     /**

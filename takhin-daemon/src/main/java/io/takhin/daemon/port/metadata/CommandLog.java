@@ -33,14 +33,12 @@ public interface CommandLog extends AutoCloseable {
      * A durable image.
      *
      * @param index the last command in it
-     * @param image the image
      */
     record Checkpoint(long index, MetadataImage image) {}
 
     /** Receives replayed commands. */
     @FunctionalInterface
     interface Visitor {
-        /** A command with its index. */
         void command(long index, MetadataCommand command) throws IOException;
     }
 }

@@ -14,7 +14,6 @@ import java.util.Optional;
  * A bearer token: {@code takhin_ID.SECRET}. The cluster stores a hash of the secret under the id. The secret has 256
  * random bits. The prefix lets secret scanners recognise the token.
  *
- * @param id its id
  * @param secret its secret part
  */
 public record TokenText(String id, String secret) {
@@ -26,7 +25,6 @@ public record TokenText(String id, String secret) {
     /** Longer secrets from clients are not hashed. A generated one has 43 characters. */
     private static final int SECRET_CHARS_MAX = 64;
 
-    /** Generates a token. */
     public static TokenText generate() {
         var random = new SecureRandom();
         var id = new byte[ID_BYTES];

@@ -33,7 +33,6 @@ final class CleaningRound {
      * Creates a round.
      *
      * @param cleaner cleans the segments
-     * @param log the log
      * @param excluded base offsets of the excluded segments
      * @param nowMs the current time
      */

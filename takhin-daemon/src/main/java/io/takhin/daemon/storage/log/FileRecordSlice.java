@@ -11,7 +11,6 @@ import org.apache.kafka.common.network.TransferableChannel;
 /**
  * A part of a segment file.
  *
- * @param channel the file
  * @param start position of the slice in the file, in bytes
  * @param sizeBytes its length
  */

@@ -55,7 +55,6 @@ public final class LogOpener {
         failures.forget(options.directory().resolve(topic.id().toString()).toString());
     }
 
-    /** The directory of a partition. */
     public Path directory(TopicState topic, PartitionId partition) {
         return options.directory().resolve(topic.id().toString()).resolve(topic.name() + "-" + partition.partition());
     }
@@ -63,9 +62,7 @@ public final class LogOpener {
     /**
      * An open log and the parts that the store accesses directly.
      *
-     * @param log the log
      * @param local tracks the recovery point
-     * @param segments its segments
      * @param epochs its file of leader epochs
      * @param tasks its background tasks
      * @param writeback writes segments to disk ahead of flushes

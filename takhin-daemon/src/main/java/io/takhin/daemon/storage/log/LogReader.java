@@ -21,7 +21,6 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
 /**
  * Reads a log. Returns only verified records.
  *
- * @param log the log
  * @param verifier verifies records before they are read
  */
 record LogReader(UnifiedLog log, LogVerifier verifier) {

@@ -7,7 +7,6 @@ import java.nio.channels.WritableByteChannel;
 /** Slices that aren't backed by a file. */
 final class RecordSlices {
 
-    /** An empty slice. */
     static final RecordSlice EMPTY = new RecordSlice() {
         @Override
         public int sizeBytes() {

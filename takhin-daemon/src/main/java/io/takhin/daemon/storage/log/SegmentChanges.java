@@ -46,14 +46,12 @@ public final class SegmentChanges {
     /** A change with a result. */
     @FunctionalInterface
     interface Change<T> {
-        /** Runs the change. */
         T run() throws IOException;
     }
 
     /** A change without a result. */
     @FunctionalInterface
     interface Action {
-        /** Runs the change. */
         void run() throws IOException;
     }
 

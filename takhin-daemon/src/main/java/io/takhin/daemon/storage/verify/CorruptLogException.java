@@ -17,7 +17,6 @@ public final class CorruptLogException extends DamagedLogException {
     /**
      * Damage for which the next step depends on whether there are other replicas.
      *
-     * @param file the file
      * @param position the first damaged byte
      * @param offset the first damaged offset
      * @param problem what is wrong
@@ -33,7 +32,6 @@ public final class CorruptLogException extends DamagedLogException {
     /**
      * Creates an error with a position.
      *
-     * @param file the file
      * @param position the first damaged byte
      * @param offset the first damaged offset
      * @param problem what is wrong

@@ -11,7 +11,6 @@ public final class IndexRebuild {
     /**
      * Rebuilds both indexes. No append may run concurrently. Concurrent readers find fewer entries and scan longer.
      *
-     * @param segment the segment
      * @param scanner reads the segment, which must be valid
      * @param intervalBytes approximate distance between index entries
      * @param active whether it is the active segment, whose indexes keep their spare capacity

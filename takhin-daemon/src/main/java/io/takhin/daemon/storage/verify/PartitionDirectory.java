@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 /**
  * The file names in a partition's directory, listed once to save disk access with many partitions.
  *
- * @param path the directory
  * @param names the names of its files
  */
 public record PartitionDirectory(Path path, Set<String> names) {

@@ -11,7 +11,6 @@ import org.apache.kafka.storage.internals.log.LogFileUtils;
  * The files of one segment, which Kafka names after its base offset.
  *
  * @param directory the partition's directory
- * @param baseOffset the segment's base offset
  */
 public record SegmentFiles(Path directory, long baseOffset) {
 

@@ -47,7 +47,6 @@ final class SegmentVerifier {
     /**
      * Creates a verifier.
      *
-     * @param segment the segment
      * @param rules supplies the current constraints on its batches
      * @param indexes rebuilds its indexes
      * @param reported the damage that was logged before; thread-safe
