@@ -3,16 +3,15 @@ package io.takhin.cli.fake;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
-import io.takhin.testing.FreePorts;
+import io.takhin.testing.LocalNodes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Daemons in separate processes, and command lines for them. */
@@ -20,12 +19,8 @@ public final class Daemons implements AutoCloseable {
 
     private static final String DEADLINE = "2m";
 
-    private final Map<Integer, Ports> ports = new HashMap<>();
-    private final List<Process> processes = new ArrayList<>();
-    private final Map<Integer, Process> running = new HashMap<>();
+    private final LocalNodes nodes = new LocalNodes();
     private final Map<String, String> environment = new HashMap<>();
-
-    private record Ports(int raft, int kafka, int admin) {}
 
     /** Sets environment variables for the nodes that are started from now on, instead of earlier ones. */
     public void environment(Map<String, String> variables) {
@@ -35,7 +30,7 @@ public final class Daemons implements AutoCloseable {
 
     /** Starts the initial voters of a cluster in subdirectories, and waits until they are ready. */
     public void startVoters(Path directory, int... ids) throws IOException {
-        var voters = IntStream.of(ids).mapToObj(id -> id + "@" + raft(id)).collect(Collectors.joining(","));
+        var voters = LocalNodes.voters(IntStream.of(ids), this::raft);
         for (int id : ids) {
             start(id, directory.resolve("node-" + id), "--initial-voters", voters);
         }
@@ -57,24 +52,19 @@ public final class Daemons implements AutoCloseable {
     }
 
     private void start(int id, Path data, String... more) throws IOException {
-        var words = new ArrayList<>(List.of("serve", "--id", String.valueOf(id), "--data-dir", data.toString()));
-        words.addAll(List.of("--raft", raft(id), "--kafka", kafka(id), "--admin", admin(id)));
-        words.addAll(List.of(more));
-        var log = data.resolveSibling(data.getFileName() + ".log").toFile();
-        var builder = new ProcessBuilder(ProgramCommand.of(words))
-                .redirectErrorStream(true)
-                .redirectOutput(log);
+
         // Several data groups, whatever the number of processors.
-        builder.environment().put("TAKHIN_RAFT_DATA_GROUPS", "3");
-        builder.environment().putAll(environment);
-        var process = builder.start();
-        processes.add(process);
-        running.put(id, process);
+        var variables = new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
+        variables.putAll(environment);
+        var log = data.resolveSibling(data.getFileName() + ".log");
+        Files.deleteIfExists(log);
+        nodes.start(
+                id, data, ProgramCommand.of(List.of("serve")), variables, Redirect.appendTo(log.toFile()), log, more);
     }
 
     /** Kills a node and waits until it has ended. */
     public void kill(int id) {
-        running.get(id).destroyForcibly().onExit().join();
+        nodes.process(id).destroyForcibly().onExit().join();
     }
 
     private static void awaitReady(int id, Path data) {
@@ -88,7 +78,7 @@ public final class Daemons implements AutoCloseable {
     private void awaitAnswer(int id) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (cli(id).run("health") != ExitCode.CONDITION_FALSE) {
-            if (System.nanoTime() - deadline > 0 || hasEnded(processes.getLast())) {
+            if (System.nanoTime() - deadline > 0 || hasEnded(nodes.process(id))) {
                 throw new AssertionError("node " + id + " does not answer");
             }
         }
@@ -114,32 +104,20 @@ public final class Daemons implements AutoCloseable {
     }
 
     public String raft(int id) {
-        return "127.0.0.1:" + ports(id).raft;
+        return nodes.raft(id);
     }
 
     public String kafka(int id) {
-        return "127.0.0.1:" + ports(id).kafka;
+        return nodes.kafka(id);
     }
 
     public String admin(int id) {
-        return "127.0.0.1:" + ports(id).admin;
-    }
-
-    private Ports ports(int id) {
-        return ports.computeIfAbsent(id, _ -> {
-            try {
-                return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return nodes.admin(id);
     }
 
     /** Kills all nodes. */
     @Override
     public void close() {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
-        processes.clear();
+        nodes.close();
     }
 }

@@ -1,9 +1,8 @@
 package io.takhin.cli.fake;
 
-import java.io.BufferedReader;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,11 +25,8 @@ public final class DevNode {
         var log = directory.resolve("daemon.log");
         var anyPort = "127.0.0.1:0";
         var words = List.of("serve", "--dev", "--data-dir", data, "--admin", anyPort, "--kafka", anyPort, "-o", "json");
-        var builder = new ProcessBuilder(ProgramCommand.of(words)).redirectError(log.toFile());
-        builder.environment().putAll(environment);
-        process = builder.start();
-        var line = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        var ready = String.valueOf(line.readLine());
+        process = JavaProcess.start(ProgramCommand.of(words), environment, Redirect.PIPE, log);
+        var ready = JavaProcess.readyLine(process, log);
         var admin = ADMIN.matcher(ready);
         if (!admin.find()) {
             throw new AssertionError(ready + "\n" + Files.readString(log));

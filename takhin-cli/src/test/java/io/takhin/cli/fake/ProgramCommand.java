@@ -1,16 +1,12 @@
 package io.takhin.cli.fake;
 
+import io.takhin.testing.JavaProcess;
 import io.takhin.testing.StartCache;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The program of this build in a separate process. */
 public final class ProgramCommand {
-
-    /** Tests run in their module's directory. */
-    private static final Path ACCESS =
-            Path.of("..", "packaging", "jvm", "access.jvm").toAbsolutePath();
 
     /** Most tests start several nodes by one command. */
     private static final StartCache CACHE =
@@ -25,14 +21,9 @@ public final class ProgramCommand {
     }
 
     private static List<String> of(String classPath, List<String> options, List<String> words) {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + ACCESS,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx384m"));
-        command.addAll(options);
-        command.addAll(List.of("-classpath", classPath, "io.takhin.cli.Main"));
+        var all = new ArrayList<>(options);
+        all.addFirst("-Xmx384m");
+        var command = JavaProcess.command(classPath, "io.takhin.cli.Main", all);
         command.addAll(words);
         return command;
     }

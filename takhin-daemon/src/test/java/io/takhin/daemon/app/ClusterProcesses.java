@@ -10,22 +10,20 @@ import io.takhin.common.admin.member.MembersList;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.LogTail;
-import io.takhin.testing.FreePorts;
+import io.takhin.testing.LocalNodes;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The daemons of one cluster on loopback, each in a separate process. */
@@ -41,23 +39,13 @@ final class ClusterProcesses implements AutoCloseable {
     private static final Duration BRIEFLY = Duration.ofSeconds(3);
 
     private final Path directory;
-    private final Map<Integer, Node> nodes = new TreeMap<>();
-
-    private record Node(int id, int raft, int kafka, int admin, Path data, List<Process> processes) {}
+    private final LocalNodes nodes = new LocalNodes();
 
     /** Chooses addresses for nodes from 1 on, without starting them. */
     ClusterProcesses(Path directory, int count) throws IOException {
         this.directory = directory;
         for (int id = 1; id <= count; id++) {
-            nodes.put(
-                    id,
-                    new Node(
-                            id,
-                            FreePorts.next(),
-                            FreePorts.next(),
-                            FreePorts.next(),
-                            directory.resolve("node-" + id),
-                            new ArrayList<>()));
+            nodes.ports(id);
         }
     }
 
@@ -78,27 +66,13 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Starts a node with these initial voters, as for a new cluster; does not wait. */
     void startAgain(int id, int... ids) throws IOException {
-        var voters = IntStream.of(ids).mapToObj(one -> one + "@" + raft(one)).collect(Collectors.joining(","));
-        start(id, "--initial-voters", voters);
+        start(id, "--initial-voters", LocalNodes.voters(IntStream.of(ids), this::raft));
     }
 
     /** Starts a node that has a directory or waits to be added; does not wait. */
     void start(int id, String... more) throws IOException {
-        var node = node(id);
-        var flags = new ArrayList<>(List.of(
-                "--id",
-                String.valueOf(id),
-                "--data-dir",
-                node.data.toString(),
-                "--raft",
-                raft(id),
-                "--kafka",
-                kafka(id),
-                "--admin",
-                admin(id)));
-        flags.addAll(List.of(more));
         Files.createDirectories(directory);
-        node.processes.add(ServeProcess.launch(directory.resolve("node-" + id + ".log"), settings, flags));
+        nodes.start(id, data(id), ServeProcess.command(List.of()), settings, Redirect.PIPE, logFile(id), more);
     }
 
     /** Starts a node without data, and waits until it is ready to be added. */
@@ -112,20 +86,20 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Kills a node. */
     void kill(int id) throws InterruptedException {
-        var process = node(id).processes.getLast();
+        var process = nodes.process(id);
         process.destroyForcibly();
         process.waitFor(10, TimeUnit.SECONDS);
     }
 
     /** Ends a node in order, and waits until it has. */
     void terminate(int id) throws InterruptedException {
-        node(id).processes.getLast().destroy();
+        nodes.process(id).destroy();
         exit(id);
     }
 
     /** Waits until a node's process exits. */
     int exit(int id) throws InterruptedException {
-        var process = node(id).processes.getLast();
+        var process = nodes.process(id);
         if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("node " + id + " did not end" + knowledge());
         }
@@ -133,27 +107,31 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     long pid(int id) {
-        return node(id).processes.getLast().pid();
+        return nodes.process(id).pid();
     }
 
     String log(int id) throws IOException {
-        return Files.readString(directory.resolve("node-" + id + ".log"));
+        return Files.readString(logFile(id));
+    }
+
+    private Path logFile(int id) {
+        return directory.resolve("node-" + id + ".log");
     }
 
     Path data(int id) {
-        return node(id).data;
+        return directory.resolve("node-" + id);
     }
 
     String raft(int id) {
-        return "127.0.0.1:" + node(id).raft;
+        return nodes.raft(id);
     }
 
     String admin(int id) {
-        return "127.0.0.1:" + node(id).admin;
+        return nodes.admin(id);
     }
 
     String kafka(int id) {
-        return "127.0.0.1:" + node(id).kafka;
+        return nodes.kafka(id);
     }
 
     /** Calls a method on a node; after a timeout, the failure describes the state of all nodes. */
@@ -170,7 +148,7 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Calls a method on a node, with a timeout. */
     <Q extends Record, R extends Record> R call(int id, AdminMethod<Q, R> method, Q request, Duration timeout) {
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse("127.0.0.1:" + node(id).admin)))) {
+        try (var client = new HttpAdminClient(List.of(Endpoint.parse(admin(id))))) {
             return client.call(method, request, timeout);
         }
     }
@@ -191,14 +169,12 @@ final class ClusterProcesses implements AutoCloseable {
         var leader = new AtomicInteger();
         await(
                 "a leader of " + group,
-                () -> nodes.values().stream()
-                        .filter(node -> !node.processes.isEmpty()
-                                && node.processes.getLast().isAlive())
+                () -> nodes.processes().keySet().stream()
+                        .filter(id -> nodes.process(id).isAlive())
                         .findFirst()
-                        .flatMap(node ->
-                                call(node.id, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups().stream()
-                                        .filter(each -> each.group().equals(group) && each.leader() != null)
-                                        .findFirst())
+                        .flatMap(id -> call(id, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups().stream()
+                                .filter(each -> each.group().equals(group) && each.leader() != null)
+                                .findFirst())
                         .map(each -> leader.getAndSet(Integer.parseInt(each.leader())))
                         .isPresent());
         return leader.get();
@@ -235,14 +211,11 @@ final class ClusterProcesses implements AutoCloseable {
     /** Diagnostics for a failure: exit code or health, leader, membership change and log of each node. */
     private String knowledge() {
         var text = new StringBuilder();
-        for (var node : nodes.values()) {
-            if (!node.processes.isEmpty()) {
-                text.append("\n\nnode ").append(node.id).append(": ");
-                var process = node.processes.getLast();
-                text.append(process.isAlive() ? state(node.id) : "ended with " + process.exitValue());
-                text.append("\n").append(LogTail.of(directory.resolve("node-" + node.id + ".log")));
-            }
-        }
+        nodes.processes().forEach((id, process) -> {
+            text.append("\n\nnode ").append(id).append(": ");
+            text.append(process.isAlive() ? state(id) : "ended with " + process.exitValue());
+            text.append("\n").append(LogTail.of(logFile(id)));
+        });
         return text.append("\n").toString();
     }
 
@@ -258,19 +231,8 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    private Node node(int id) {
-        var node = nodes.get(id);
-        if (node == null) {
-            throw new IllegalArgumentException("no node " + id);
-        }
-        return node;
-    }
-
     @Override
     public void close() {
-        var all =
-                nodes.values().stream().flatMap(node -> node.processes.stream()).toList();
-        all.forEach(Process::destroyForcibly);
-        all.forEach(process -> process.onExit().join());
+        nodes.close();
     }
 }

@@ -4,9 +4,9 @@ import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.JavaCommand;
-import java.io.BufferedReader;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,11 +40,7 @@ final class ServeProcess implements AutoCloseable {
         var log = Files.createTempFile("takhin-serve-", ".log");
         var process = launch(
                 log, environment, "--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
-        var out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        var line = out.readLine();
-        if (line == null) {
-            throw new AssertionError("no ready line; its log: " + Files.readString(log));
-        }
+        var line = JavaProcess.readyLine(process, log);
         var ready = RecordJson.read(line.getBytes(StandardCharsets.UTF_8), ReadyLine.class, RecordJson.Unknown.REFUSE);
         return new ServeProcess(process, log, ready);
     }
@@ -70,11 +66,14 @@ final class ServeProcess implements AutoCloseable {
 
     /** Starts a daemon without waiting; appends its log to a file. */
     static Process launch(Path log, Map<String, String> environment, List<String> flags) throws IOException {
+        return JavaProcess.start(command(flags), environment, Redirect.PIPE, log);
+    }
+
+    /** The command that runs a daemon with these flags. */
+    static List<String> command(List<String> flags) {
         var command = JavaCommand.ofNode(ServeMain.class, "-Xmx512m");
         command.addAll(flags);
-        var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().putAll(environment);
-        return builder.start();
+        return command;
     }
 
     HttpAdminClient client() {
@@ -95,9 +94,7 @@ final class ServeProcess implements AutoCloseable {
 
     /** Sends a signal and returns the exit code. */
     int signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                .start()
-                .waitFor(10, TimeUnit.SECONDS);
+        JavaProcess.signal(process, name);
         Assertions.assertTrue(process.waitFor(END_TIMEOUT_S, TimeUnit.SECONDS), "it did not end");
         return process.exitValue();
     }

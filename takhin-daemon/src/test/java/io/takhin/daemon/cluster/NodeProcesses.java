@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.JavaCommand;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -270,10 +271,7 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     void signal(int id, String signal) throws IOException, InterruptedException {
-        var kill = new ProcessBuilder(
-                        "kill", "-" + signal, String.valueOf(process(id).pid()))
-                .start();
-        assertEquals(0, kill.waitFor());
+        assertTrue(JavaProcess.signal(process(id), signal));
     }
 
     Path data(int id) {

@@ -25,6 +25,7 @@ import io.takhin.common.security.Authorization;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ClusterKey;
 import io.takhin.daemon.app.ServeMain;
+import io.takhin.testing.LocalNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -90,9 +91,9 @@ class HostileUsersIT {
             attackers.addAll(JavaCommand.of(Attackers.class, "-Xmx1g", "-XX:TieredStopAtLevel=4"));
             attackers.addAll(List.of(String.valueOf(SECONDS), String.valueOf(SEED), file.toString()));
             attackers.addAll(List.of(
-                    ports(cluster, ServeCluster.Ports::kafka),
-                    ports(cluster, ServeCluster.Ports::admin),
-                    ports(cluster, ServeCluster.Ports::raft)));
+                    ports(cluster, LocalNodes.Ports::kafka),
+                    ports(cluster, LocalNodes.Ports::admin),
+                    ports(cluster, LocalNodes.Ports::raft)));
             var process = new ProcessBuilder(attackers)
                     .redirectErrorStream(true)
                     .redirectOutput(directory.resolve("attackers").toFile())
@@ -132,7 +133,7 @@ class HostileUsersIT {
         return producer.takeLongestGapMs();
     }
 
-    private static String ports(ServeCluster cluster, ToIntFunction<ServeCluster.Ports> port) {
+    private static String ports(ServeCluster cluster, ToIntFunction<LocalNodes.Ports> port) {
         return cluster.ids().stream()
                 .map(id -> String.valueOf(port.applyAsInt(cluster.ports(id))))
                 .collect(Collectors.joining(","));

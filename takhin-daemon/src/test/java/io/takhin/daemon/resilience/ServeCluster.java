@@ -7,19 +7,18 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
-import io.takhin.testing.FreePorts;
+import io.takhin.testing.JavaProcess;
+import io.takhin.testing.LocalNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -27,7 +26,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Daemons as {@code takhin serve} runs them, in processes of their own, with links that can be cut. */
 final class ServeCluster implements AutoCloseable {
@@ -37,23 +35,18 @@ final class ServeCluster implements AutoCloseable {
     /** With less free space on its disk, a node refuses records. */
     static final long FREE_RESERVE_BYTES = 32 << 20;
 
-    private static final String LOOPBACK = "127.0.0.1:";
-
     private final Path directory;
-    private final Map<Integer, Ports> ports = new TreeMap<>();
-    private final Map<Integer, Process> processes = new TreeMap<>();
+    private final Set<Integer> ids = new TreeSet<>();
+    private final LocalNodes nodes = new LocalNodes();
     private final Map<Integer, Integer> runs = new HashMap<>();
     private final RaftLinks links;
 
-    /** The ports of a node on the loopback interface. */
-    record Ports(int raft, int kafka, int admin) {}
-
-    private ServeCluster(Path directory, int nodes) throws IOException {
+    private ServeCluster(Path directory, int count) throws IOException {
         this.directory = directory;
-        for (int id = 1; id <= nodes; id++) {
-            ports.put(id, new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next()));
+        for (int id = 1; id <= count; id++) {
+            ids.add(id);
         }
-        this.links = new RaftLinks(ports.keySet(), id -> ports.get(id).raft);
+        this.links = new RaftLinks(ids, id -> nodes.ports(id).raft());
     }
 
     /** Starts some nodes with this build and waits until all are ready. */
@@ -83,7 +76,7 @@ final class ServeCluster implements AutoCloseable {
     }
 
     Set<Integer> ids() {
-        return new TreeSet<>(ports.keySet());
+        return new TreeSet<>(ids);
     }
 
     RaftLinks links() {
@@ -94,8 +87,8 @@ final class ServeCluster implements AutoCloseable {
         return data(directory, id);
     }
 
-    Ports ports(int id) {
-        return Objects.requireNonNull(ports.get(id));
+    LocalNodes.Ports ports(int id) {
+        return nodes.ports(id);
     }
 
     /** The data directory of a node in a cluster's directory. */
@@ -111,25 +104,18 @@ final class ServeCluster implements AutoCloseable {
     /** Starts a node that does not run, by a command that takes the flags of {@code takhin serve}. */
     void start(int id, List<String> program) {
         runs.merge(id, 1, Integer::sum);
-        var voters = IntStream.of(ids().stream().mapToInt(Integer::intValue).toArray())
-                .mapToObj(voter -> voter + "@" + links.address(voter))
-                .collect(Collectors.joining(","));
-        var own = ports.get(id);
-        var command = new ArrayList<>(program);
-        command.addAll(List.of("--id", String.valueOf(id), "--data-dir", data(id).toString()));
-        command.addAll(List.of("--raft", LOOPBACK + own.raft, "--initial-voters", voters));
-        command.addAll(List.of("--kafka", LOOPBACK + own.kafka, "--admin", LOOPBACK + own.admin));
+        var voters = LocalNodes.voters(ids.stream().mapToInt(Integer::intValue), links::address);
+        var environment = Map.of(
+                // Several groups on any machine.
+                "TAKHIN_RAFT_DATA_GROUPS", "3",
+                "TAKHIN_STORAGE_FREE_SPACE_RESERVE", FREE_RESERVE_BYTES + "B",
+                // Consumer groups have one member, which joins again after some faults.
+                "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s");
         try {
-            var builder = new ProcessBuilder(command)
-                    .redirectOutput(file(id, "out").toFile())
-                    .redirectError(file(id, "log").toFile());
-            // Several groups on any machine.
-            builder.environment().put("TAKHIN_RAFT_DATA_GROUPS", "3");
-            builder.environment().put("TAKHIN_STORAGE_FREE_SPACE_RESERVE", FREE_RESERVE_BYTES + "B");
-            // Consumer groups have one member, which joins again after some faults.
-            builder.environment().put("TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s");
-            var process = builder.start();
-            processes.put(id, process);
+            Files.deleteIfExists(file(id, "log"));
+            var out = Redirect.to(file(id, "out").toFile());
+            var process =
+                    nodes.start(id, data(id), program, environment, out, file(id, "log"), "--initial-voters", voters);
             links.process(id, process.pid());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -138,18 +124,18 @@ final class ServeCluster implements AutoCloseable {
 
     /** Waits until all that run are ready; one that ends fails the test. */
     void awaitReady() {
-        processes.keySet().forEach(id -> {
+        nodes.processes().keySet().forEach(id -> {
             try {
                 await(
                         "node " + id + " is ready",
-                        () -> isReady(id) || !processes.get(id).isAlive());
+                        () -> isReady(id) || !nodes.process(id).isAlive());
             } catch (AssertionError e) {
-                var logs = processes.keySet().stream()
+                var logs = nodes.processes().keySet().stream()
                         .map(each -> "node " + each + ":\n" + tail(each))
                         .collect(Collectors.joining("\n"));
                 throw new AssertionError(e.getMessage() + "\n" + logs, e);
             }
-            if (!processes.get(id).isAlive()) {
+            if (!nodes.process(id).isAlive()) {
                 throw new AssertionError("node " + id + " ended:\n" + tail(id));
             }
         });
@@ -177,28 +163,24 @@ final class ServeCluster implements AutoCloseable {
     }
 
     boolean isAlive(int id) {
-        return processes.get(id).isAlive();
+        return nodes.process(id).isAlive();
     }
 
     void kill(int id) throws InterruptedException {
-        var process = processes.get(id);
-        process.destroyForcibly();
-        process.waitFor();
+        nodes.kill(id);
     }
 
     /** Ends a node as its supervisor does; returns the exit code. */
     int terminate(int id) throws IOException, InterruptedException {
         signal(id, "TERM");
-        if (!processes.get(id).waitFor(90, TimeUnit.SECONDS)) {
+        if (!nodes.process(id).waitFor(90, TimeUnit.SECONDS)) {
             throw new AssertionError("node " + id + " did not end on SIGTERM:\n" + tail(id));
         }
-        return processes.get(id).exitValue();
+        return nodes.process(id).exitValue();
     }
 
     void signal(int id, String name) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, String.valueOf(processes.get(id).pid()))
-                .start()
-                .waitFor();
+        JavaProcess.signal(nodes.process(id), name);
     }
 
     /** Makes all nodes write their stacks to their output, which is kept if a test fails. */
@@ -217,15 +199,15 @@ final class ServeCluster implements AutoCloseable {
     }
 
     long pid(int id) {
-        return processes.get(id).pid();
+        return nodes.process(id).pid();
     }
 
     String bootstrap() {
-        return ports.values().stream().map(own -> LOOPBACK + own.kafka).collect(Collectors.joining(","));
+        return ids.stream().map(nodes::kafka).collect(Collectors.joining(","));
     }
 
     HttpAdminClient admin(int id) {
-        return new HttpAdminClient(List.of(Endpoint.parse(LOOPBACK + ports.get(id).admin)));
+        return new HttpAdminClient(List.of(Endpoint.parse(nodes.admin(id))));
     }
 
     /** The last lines of a node's log. */
@@ -260,8 +242,7 @@ final class ServeCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        processes.values().forEach(Process::destroyForcibly);
-        processes.values().forEach(process -> process.onExit().join());
+        nodes.close();
         links.close();
     }
 }
