@@ -38,13 +38,11 @@ public final class GlobalOptions {
                     Context::checkedName)
             .completing(Completes.CONTEXT);
 
-    private static final Option<OutputForm> OUTPUT = Option.value(
-                    "-o, --output",
-                    "FORM",
-                    "output form: table, wide, json, jsonl, yaml or name (default: table)",
-                    Values.oneOf(OutputForm.class),
-                    OutputForm.TABLE)
-            .completing(new Completes.Words(Values.names(OutputForm.class)));
+    private static final Option<OutputForm> OUTPUT = Option.choice(
+            "-o, --output",
+            "FORM",
+            "output form: table, wide, json, jsonl, yaml or name (default: table)",
+            OutputForm.TABLE);
 
     private static final Option<Optional<Duration>> TIMEOUT = Option.value(
             "--timeout",
@@ -52,13 +50,8 @@ public final class GlobalOptions {
             "deadline of the whole command: 250ms, 30s, 5m (default: 30s)",
             Values::positiveDuration);
 
-    private static final Option<Style.When> COLOR = Option.value(
-                    "--color",
-                    "WHEN",
-                    "when to use colours: auto, always or never (default: auto)",
-                    Values.oneOf(Style.When.class),
-                    Style.When.AUTO)
-            .completing(new Completes.Words(Values.names(Style.When.class)));
+    private static final Option<Style.When> COLOR = Option.choice(
+            "--color", "WHEN", "when to use colours: auto, always or never (default: auto)", Style.When.AUTO);
 
     private static final Option<Boolean> QUIET = Option.flag("-q, --quiet", "print no notes and no progress");
     private static final Option<Boolean> VERBOSE = Option.flag("-v, --verbose", "print the stack trace of a failure");

@@ -63,6 +63,13 @@ public record Option<T>(
                 words -> words.isEmpty() ? valueWhenAbsent : reader.apply(words.getFirst()));
     }
 
+    /** An option whose values are the constants of an enum. */
+    public static <E extends Enum<E>> Option<E> choice(String names, String label, String help, E valueWhenAbsent) {
+        var type = valueWhenAbsent.getDeclaringClass();
+        return value(names, label, help, Values.oneOf(type), valueWhenAbsent)
+                .completing(new Completes.Words(Values.names(type)));
+    }
+
     public static <T> Option<T> required(String names, String label, String help, Function<String, T> reader) {
         return new Option<>(split(names), label, help, Shape.VALUE, Completes.of(label), words -> {
             if (words.isEmpty()) {

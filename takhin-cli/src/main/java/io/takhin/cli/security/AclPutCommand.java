@@ -32,13 +32,11 @@ public final class AclPutCommand implements Command {
             AclPutCommand::operations);
     private static final Argument<Optional<String>> RESOURCE = Argument.optional(
             "NAME", "the resource's name, or * for all; omitted for the cluster", Completes.TOPIC, Values::text);
-    private static final Option<Acl.ResourceType> TYPE = Option.value(
-                    "--type",
-                    "TYPE",
-                    "type of the resource: topic (default), group, transactional-id, cluster",
-                    Values.oneOf(Acl.ResourceType.class),
-                    Acl.ResourceType.TOPIC)
-            .completing(new Completes.Words(Values.names(Acl.ResourceType.class)));
+    private static final Option<Acl.ResourceType> TYPE = Option.choice(
+            "--type",
+            "TYPE",
+            "type of the resource: topic (default), group, transactional-id, cluster",
+            Acl.ResourceType.TOPIC);
     private static final Option<Boolean> PREFIX = Option.flag("--prefix", "apply to all names that begin with NAME");
     private static final Option<String> HOST =
             Option.value("--host", "IP", "apply only to this client IP address", Values::text, Acl.ANY);

@@ -2,7 +2,6 @@ package io.takhin.cli.security;
 
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
-import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
@@ -45,13 +44,11 @@ public final class SecurityChangeCommand implements Command {
         ENFORCE
     }
 
-    private static final Option<Step> UNTIL = Option.value(
-                    "--until",
-                    "STEP",
-                    "stop after a step: certificates, node-tls, log or enforce (default: enforce)",
-                    Values.oneOf(Step.class),
-                    Step.ENFORCE)
-            .completing(new Completes.Words(Values.names(Step.class)));
+    private static final Option<Step> UNTIL = Option.choice(
+            "--until",
+            "STEP",
+            "stop after a step: certificates, node-tls, log or enforce (default: enforce)",
+            Step.ENFORCE);
 
     @Doc("The completed steps.")
     public record Result(

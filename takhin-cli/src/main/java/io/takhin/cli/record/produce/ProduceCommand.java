@@ -70,13 +70,8 @@ public final class ProduceCommand implements Command {
             Values::count);
     private static final Option<Boolean> KEEP_PARTITION =
             Option.flag("--keep-partition", "use the partition in each record (jsonl; implied by a format with %p)");
-    private static final Option<Codec> COMPRESSION = Option.value(
-                    "--compression",
-                    "CODEC",
-                    "none, gzip, snappy, lz4 or zstd (default: none)",
-                    Values.oneOf(Codec.class),
-                    Codec.NONE)
-            .completing(new Completes.Words(Values.names(Codec.class)));
+    private static final Option<Codec> COMPRESSION =
+            Option.choice("--compression", "CODEC", "none, gzip, snappy, lz4 or zstd (default: none)", Codec.NONE);
     private static final Option<Acks> ACKS = Option.value(
                     "--acks",
                     "WHEN",
@@ -85,13 +80,8 @@ public final class ProduceCommand implements Command {
                     Values.oneOf(Acks.class),
                     Acks.ALL)
             .completing(new Completes.Words(Values.names(Acks.class)));
-    private static final Option<OnError> ON_ERROR = Option.value(
-                    "--on-error",
-                    "WHAT",
-                    "at malformed input stop, or skip the record (default: stop)",
-                    Values.oneOf(OnError.class),
-                    OnError.STOP)
-            .completing(new Completes.Words(Values.names(OnError.class)));
+    private static final Option<OnError> ON_ERROR = Option.choice(
+            "--on-error", "WHAT", "at malformed input stop, or skip the record (default: stop)", OnError.STOP);
     private static final Option<Optional<Duration>> TIMEOUT = Option.value(
             "--timeout",
             "TIME",
