@@ -56,8 +56,4 @@ public final class RatisForms {
     public static TermIndex at(LogPosition position) {
         return TermIndex.valueOf(position.term(), position.index());
     }
-
-    public static LogPosition at(TermIndex position) {
-        return new LogPosition(position.getTerm(), position.getIndex());
-    }
 }

@@ -8,18 +8,17 @@ import java.util.Map;
  *
  * @param levels columns of a sparkline, from empty to full
  * @param eighths cells of a bar, from empty to full
- * @param rule horizontal rule
  * @param down marks a descending sort
  * @param up marks an ascending sort
  * @param mark points at a value
  */
-public record Glyphs(String levels, String eighths, String rule, String down, String up, String mark) {
+public record Glyphs(String levels, String eighths, String down, String up, String mark) {
 
     /** For UTF-8 locales. */
-    public static final Glyphs UNICODE = new Glyphs("▁▂▃▄▅▆▇█", " ▏▎▍▌▋▊▉█", "─", "▾", "▴", "◂");
+    public static final Glyphs UNICODE = new Glyphs("▁▂▃▄▅▆▇█", " ▏▎▍▌▋▊▉█", "▾", "▴", "◂");
 
     /** For all other locales. */
-    public static final Glyphs ASCII = new Glyphs("_.:-=+*#", "        #", "-", "v", "^", "<");
+    public static final Glyphs ASCII = new Glyphs("_.:-=+*#", "        #", "v", "^", "<");
 
     /** Selects by the locale in the environment, in the order of the C library. */
     public static Glyphs of(Map<String, String> env) {

@@ -16,11 +16,6 @@ public final class Renderer {
     private final IntSupplier columns;
     private final boolean terminal;
 
-    /** Prints to a stream without a limit for the width of tables. */
-    public Renderer(OutputStream out, Style style) {
-        this(out, style, () -> TerminalWidth.UNLIMITED, false);
-    }
-
     /**
      * Prints to a stream.
      *

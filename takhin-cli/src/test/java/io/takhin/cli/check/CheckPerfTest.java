@@ -12,6 +12,7 @@ import io.takhin.cli.fake.Replies;
 import io.takhin.cli.output.Glyphs;
 import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.output.Renderer;
+import io.takhin.cli.output.TerminalWidth;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.ProduceStream;
 import io.takhin.common.admin.stream.ProduceMessage;
@@ -227,7 +228,8 @@ class CheckPerfTest {
         var out = new ByteArrayOutputStream();
 
         // When
-        new Renderer(out, Style.PLAIN).print(form, CheckPerfCommand.view(Glyphs.UNICODE), result);
+        new Renderer(out, Style.PLAIN, () -> TerminalWidth.UNLIMITED, false)
+                .print(form, CheckPerfCommand.view(Glyphs.UNICODE), result);
 
         // Then
         Golden.assertSame("check/perf." + form.name().toLowerCase(Locale.ROOT), out.toString(StandardCharsets.UTF_8));

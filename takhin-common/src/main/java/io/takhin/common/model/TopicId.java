@@ -3,7 +3,6 @@ package io.takhin.common.model;
 import io.takhin.common.json.TextForm;
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record TopicId(long mostSignificantBits, long leastSignificantBits) implements Comparable<TopicId>, TextForm {
 
     private static final int BYTES = 16;
-
-    /** Takes the bits of a UUID. */
-    public static TopicId of(UUID uuid) {
-        return new TopicId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
-    }
 
     /**
      * Parses the text form.

@@ -10,7 +10,6 @@ import io.takhin.common.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -43,12 +42,7 @@ class RecordJsonTest {
     void readsBackWhatItWrote() {
         // Given
         var whole = new Whole(
-                TopicId.of(new UUID(1, 2)),
-                Colour.DARK_BLUE,
-                List.of(new Part("a\"ä", -3)),
-                Map.of("x", 1L << 60),
-                null,
-                true);
+                new TopicId(1, 2), Colour.DARK_BLUE, List.of(new Part("a\"ä", -3)), Map.of("x", 1L << 60), null, true);
 
         // When
         var json = RecordJson.toBytes(whole);

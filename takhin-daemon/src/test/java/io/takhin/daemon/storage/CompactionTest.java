@@ -16,6 +16,7 @@ import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
+import io.takhin.daemon.storage.log.Truncation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -186,7 +187,7 @@ class CompactionTest {
 
     private static void truncate(PartitionLog log, long offset) {
         try {
-            log.truncate(offset);
+            Truncation.from(log, offset);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -198,7 +199,7 @@ class CompactionTest {
                 .filter(value -> {
                     try {
                         if (log.endOffset() == 40) {
-                            log.truncate(9);
+                            Truncation.from(log, 9);
                         }
                         if (log.endOffset() < 12) {
                             append(log, keyed(1_700_000_000_000L, "key0", value));

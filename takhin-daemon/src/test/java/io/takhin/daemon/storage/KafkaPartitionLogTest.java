@@ -19,6 +19,7 @@ import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult.AbortedTxn;
+import io.takhin.daemon.storage.log.Truncation;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -233,10 +234,9 @@ class KafkaPartitionLogTest {
         }
 
         // When
-        log.truncate(6);
+        Truncation.from(log, 6);
 
         // Then
-        assertThrows(IllegalArgumentException.class, () -> log.truncate(3));
         assertEquals(6, log.endOffset());
         assertEquals(6, log.highWatermark());
         assertEquals(6, append(log, batch("new")).baseOffset());

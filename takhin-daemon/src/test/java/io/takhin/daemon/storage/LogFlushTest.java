@@ -17,6 +17,7 @@ import io.takhin.daemon.port.log.OffsetQuery.EndOfEpoch;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.SegmentWriteback;
+import io.takhin.daemon.storage.log.Truncation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ class LogFlushTest {
 
             // When
             var note = log.afterFileSystemSync();
-            log.truncate(1);
+            Truncation.from(log, 1);
             done(log.append(batch("c"), AppendOrigin.CLIENT, 0));
             note.run();
 
@@ -220,7 +221,7 @@ class LogFlushTest {
             assertLookUps(store.log(topic));
 
             // When
-            store.log(topic).truncate(2500);
+            Truncation.from(store.log(topic), 2500);
             for (int i = 2500; i < 3000; i++) {
                 append(store.log(topic), TestStore.batchAt(1_700_000_000_000L + i, large));
             }

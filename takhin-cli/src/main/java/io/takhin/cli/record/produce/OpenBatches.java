@@ -49,10 +49,6 @@ final class OpenBatches {
         this.sticky = partitions > 1 ? ThreadLocalRandom.current().nextInt(partitions) : 0;
     }
 
-    TopicWriter writer() {
-        return writer;
-    }
-
     /** Number of buffered bytes. */
     long bytes() {
         return bytes;

@@ -48,11 +48,6 @@ public abstract class ForwardingPartitionLog implements PartitionLog {
     }
 
     @Override
-    public void truncate(long offset) throws IOException {
-        log.truncate(offset);
-    }
-
-    @Override
     public void flush() throws IOException {
         log.flush();
     }

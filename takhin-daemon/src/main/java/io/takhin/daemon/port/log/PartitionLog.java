@@ -42,9 +42,6 @@ public interface PartitionLog {
      */
     Outcome<Long> trim(long beforeOffset) throws IOException;
 
-    /** Removes everything from an offset on, which must be the base offset of a batch. */
-    void truncate(long offset) throws IOException;
-
     /** Syncs everything before the end offset to disk. */
     void flush() throws IOException;
 

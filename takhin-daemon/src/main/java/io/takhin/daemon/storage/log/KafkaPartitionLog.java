@@ -187,15 +187,6 @@ public final class KafkaPartitionLog implements PartitionLog {
         return Outcome.done(log.logStartOffset());
     }
 
-    @Override
-    public void truncate(long offset) throws IOException {
-        try {
-            changes.truncate(offset);
-        } catch (KafkaStorageException e) {
-            throw failed("truncation to offset " + offset, e);
-        }
-    }
-
     /** Whether offsets are missing, or may be soon because the topic is compacted. */
     boolean mayHaveGaps() {
         return !verifier.gapless() || log.config().compact;

@@ -7,8 +7,6 @@ import io.takhin.daemon.storage.verify.LogVerifier;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.server.storage.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 
@@ -113,34 +111,6 @@ public final class SegmentChanges {
             // Not under the write lock: the verifier takes it to rebuild an index.
             verifier.truncated();
         });
-    }
-
-    /**
-     * Removes all records from {@code offset} on. It must be the first offset of a batch. Does nothing if it is not
-     * below the end offset.
-     */
-    void truncate(long offset) throws IOException {
-        if (offset >= log.logEndOffset()) {
-            return;
-        }
-        // Not under the write lock: the verifier takes it to rebuild an index.
-        verifier.check(offset, -1, 1);
-        truncate(offset, () -> {
-            try {
-                // Kafka would truncate in the middle of a batch and set an end offset for which no record exists.
-                if (offset < log.logStartOffset() || batchStartOf(offset) != offset) {
-                    throw new IllegalArgumentException(
-                            "offset " + offset + " is not the first offset of a batch in " + id);
-                }
-                log.truncateTo(offset);
-            } catch (IOException e) {
-                throw new KafkaStorageException(e);
-            }
-        });
-    }
-
-    private long batchStartOf(long offset) throws IOException {
-        return log.read(offset, 1, FetchIsolation.LOG_END, false).fetchOffsetMetadata.messageOffset;
     }
 
     /** Stops appends, retention and compaction. Reads in progress may complete. */

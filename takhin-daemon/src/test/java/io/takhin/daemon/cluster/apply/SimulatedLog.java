@@ -224,11 +224,6 @@ final class SimulatedLog implements ReplicaLog {
     }
 
     @Override
-    public void truncate(long offset) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public List<ActiveProducer> producers() {
         throw new UnsupportedOperationException();
     }
