@@ -5,10 +5,10 @@ import io.takhin.cli.user.NameCache.Kind;
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.NodeInfo;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupDescription;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSummary;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.security.UserDelete;
 import io.takhin.common.admin.security.UserList;
 import io.takhin.common.admin.security.UserPut;
@@ -61,10 +61,12 @@ final class NameRecorder {
             case "group.list" ->
                 names.replace(
                         Kind.GROUPS,
-                        ((GroupList.Reply) reply)
-                                .groups().stream().map(GroupSummary::name).toList());
-            case "group.describe" -> add(Kind.GROUPS, ((GroupDescription) reply).name());
-            case "group.delete" -> see((GroupDelete.Reply) reply);
+                        ((ConsumerGroupList.Reply) reply)
+                                .groups().stream()
+                                        .map(ConsumerGroupSummary::name)
+                                        .toList());
+            case "group.describe" -> add(Kind.GROUPS, ((ConsumerGroupDescription) reply).name());
+            case "group.delete" -> see((ConsumerGroupDelete.Reply) reply);
             case "user.list" ->
                 names.replace(
                         Kind.USERS,
@@ -106,11 +108,11 @@ final class NameRecorder {
         }
     }
 
-    private void see(GroupDelete.Reply deleted) {
+    private void see(ConsumerGroupDelete.Reply deleted) {
         if (!deleted.dryRun()) {
             var gone = deleted.groups().stream()
                     .filter(group -> group.error() == null && group.change() == Change.DELETED)
-                    .map(GroupDelete.Deleted::name)
+                    .map(ConsumerGroupDelete.Deleted::name)
                     .toList();
             names.change(Kind.GROUPS, List.of(), gone);
         }

@@ -3,8 +3,8 @@ package io.takhin.cli.top;
 import io.takhin.cli.top.TopView.ConsumerLag;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupList;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.error.TakhinException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,11 +23,12 @@ final class ConsumerLags {
         long endNs = System.nanoTime() + timeout.toNanos();
         var lags = new ArrayList<ConsumerLag>();
         try {
-            var groups = client.call(AdminMethods.GROUP_LIST, new GroupList.Request(), timeout)
+            var groups = client.call(AdminMethods.GROUP_LIST, new ConsumerGroupList.Request(), timeout)
                     .groups();
             for (var group : groups.subList(0, Math.min(GROUPS_MAX, groups.size()))) {
                 var left = Duration.ofNanos(Math.max(1, endNs - System.nanoTime()));
-                var reply = client.call(AdminMethods.GROUP_LAG, new GroupLag.Request(group.name(), List.of()), left);
+                var reply = client.call(
+                        AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request(group.name(), List.of()), left);
                 var byTopic = new TreeMap<String, Long>();
                 reply.partitions().forEach(partition -> byTopic.merge(partition.topic(), partition.lag(), Long::sum));
                 byTopic.forEach((topic, lag) -> lags.add(new ConsumerLag(group.name(), topic, lag)));

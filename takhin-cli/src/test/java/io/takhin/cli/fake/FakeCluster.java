@@ -8,9 +8,9 @@ import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.NodeInfo;
 import io.takhin.common.admin.debug.DebugDump;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSummary;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.admin.metrics.Latency;
 import io.takhin.common.admin.metrics.NodeMetrics;
@@ -59,14 +59,15 @@ public final class FakeCluster implements Clients {
                 .fail(AdminMethods.TOPIC_LIST, AdminError.of(ErrorCode.NO_LEADER, "there is no leader"))
                 .answer(
                         AdminMethods.GROUP_LIST,
-                        new GroupList.Reply(List.of(new GroupSummary("billing", "consumer", "Stable", "1"))))
+                        new ConsumerGroupList.Reply(
+                                List.of(new ConsumerGroupSummary("billing", "consumer", "Stable", "1"))))
                 .answer(
                         AdminMethods.GROUP_LAG,
-                        new GroupLag.Reply(
+                        new ConsumerGroupLag.Reply(
                                 "billing",
                                 "Stable",
                                 1500,
-                                List.of(new GroupLag.Partition("orders", 0, 500L, 2000, 1500, null))));
+                                List.of(new ConsumerGroupLag.Partition("orders", 0, 500L, 2000, 1500, null))));
         second.answer(AdminMethods.METRICS, metrics("2", 30_000, 1, false))
                 .answer(AdminMethods.METRICS, metrics("2", 32_000, 2, false))
                 .answer(AdminMethods.DEBUG_DUMP, dump("2"));

@@ -1,14 +1,14 @@
 package io.takhin.cli.fake;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupDescription;
-import io.takhin.common.admin.group.GroupDescription.Assigned;
-import io.takhin.common.admin.group.GroupDescription.Member;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSeek;
-import io.takhin.common.admin.group.GroupSummary;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.common.admin.group.ConsumerGroupDescription.Assigned;
+import io.takhin.common.admin.group.ConsumerGroupDescription.Member;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.topic.Change;
 import java.util.List;
 
@@ -22,12 +22,12 @@ public final class GroupReplies {
         return new FakeAdminClient()
                 .answer(
                         AdminMethods.GROUP_LIST,
-                        new GroupList.Reply(List.of(
-                                new GroupSummary("billing", "consumer", "Stable", "2"),
-                                new GroupSummary("reports", "classic", "Empty", "1"))))
+                        new ConsumerGroupList.Reply(List.of(
+                                new ConsumerGroupSummary("billing", "consumer", "Stable", "2"),
+                                new ConsumerGroupSummary("reports", "classic", "Empty", "1"))))
                 .answer(
                         AdminMethods.GROUP_DESCRIBE,
-                        new GroupDescription(
+                        new ConsumerGroupDescription(
                                 "billing",
                                 "consumer",
                                 "Stable",
@@ -45,30 +45,30 @@ public final class GroupReplies {
                                         new Member("mW1bJ1c8T0mvT1n3qkz9xA", null, "late", "10.0.0.8", List.of()))))
                 .answer(
                         AdminMethods.GROUP_LAG,
-                        new GroupLag.Reply(
+                        new ConsumerGroupLag.Reply(
                                 "billing",
                                 "Stable",
                                 1542,
                                 List.of(
-                                        new GroupLag.Partition(
+                                        new ConsumerGroupLag.Partition(
                                                 "orders", 0, 1000L, 2500, 1500, "kCdh3a0lR1KzgVtmVxTq4w"),
-                                        new GroupLag.Partition("payments", 0, null, 42, 42, null))))
+                                        new ConsumerGroupLag.Partition("payments", 0, null, 42, 42, null))))
                 .answer(
                         AdminMethods.GROUP_SEEK,
-                        new GroupSeek.Reply(
+                        new ConsumerGroupSeek.Reply(
                                 Change.CHANGED,
                                 false,
                                 "billing",
                                 List.of(
-                                        new GroupSeek.Moved("orders", 0, 1000L, 0),
-                                        new GroupSeek.Moved("orders", 1, 0L, 0),
-                                        new GroupSeek.Moved("payments", 0, null, 12))))
+                                        new ConsumerGroupSeek.Moved("orders", 0, 1000L, 0),
+                                        new ConsumerGroupSeek.Moved("orders", 1, 0L, 0),
+                                        new ConsumerGroupSeek.Moved("payments", 0, null, 12))))
                 .answer(
                         AdminMethods.GROUP_DELETE,
-                        new GroupDelete.Reply(
+                        new ConsumerGroupDelete.Reply(
                                 false,
                                 List.of(
-                                        new GroupDelete.Deleted("billing", Change.DELETED, null),
-                                        new GroupDelete.Deleted("reports", Change.UNCHANGED, null))));
+                                        new ConsumerGroupDelete.Deleted("billing", Change.DELETED, null),
+                                        new ConsumerGroupDelete.Deleted("reports", Change.UNCHANGED, null))));
     }
 }

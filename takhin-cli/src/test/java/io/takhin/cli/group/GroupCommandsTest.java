@@ -9,8 +9,8 @@ import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.Golden;
 import io.takhin.cli.fake.GroupReplies;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
@@ -91,7 +91,8 @@ class GroupCommandsTest {
 
         // Then
         assertEquals(
-                List.of(new GroupSeek.Request("billing", List.of("orders"), List.of(3), OffsetSpec.parse(place), true)),
+                List.of(new ConsumerGroupSeek.Request(
+                        "billing", List.of("orders"), List.of(3), OffsetSpec.parse(place), true)),
                 client.requests());
     }
 
@@ -122,18 +123,18 @@ class GroupCommandsTest {
 
         // Then
         assertEquals(ExitCode.REFUSED, code);
-        assertEquals(List.of(new GroupDelete.Request(List.of("billing"), false, true)), client.requests());
+        assertEquals(List.of(new ConsumerGroupDelete.Request(List.of("billing"), false, true)), client.requests());
     }
 
     @Test
     void endsWithElevenWhenSomeGroupsWereLeft() {
         // Given
         var error = AdminError.of(ErrorCode.REFUSED, "group \"reports\" has members");
-        var reply = new GroupDelete.Reply(
+        var reply = new ConsumerGroupDelete.Reply(
                 false,
                 List.of(
-                        new GroupDelete.Deleted("billing", Change.DELETED, null),
-                        new GroupDelete.Deleted("reports", Change.UNCHANGED, error)));
+                        new ConsumerGroupDelete.Deleted("billing", Change.DELETED, null),
+                        new ConsumerGroupDelete.Deleted("reports", Change.UNCHANGED, error)));
         var cli = new CliRun(new FakeAdminClient().answer(AdminMethods.GROUP_DELETE, reply));
 
         // When

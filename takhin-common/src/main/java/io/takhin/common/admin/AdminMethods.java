@@ -11,13 +11,13 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.debug.DebugDump;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupDescribe;
-import io.takhin.common.admin.group.GroupDescription;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupLagHistory;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDescribe;
+import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderTransfer;
@@ -114,24 +114,33 @@ public final class AdminMethods {
             READ,
             "Returns records of a topic as text, and searches for a key.");
 
-    public static final AdminMethod<GroupList.Request, GroupList.Reply> GROUP_LIST = new AdminMethod<>(
-            "group.list", GroupList.Request.class, GroupList.Reply.class, READ, "Lists consumer groups by name.");
-
-    public static final AdminMethod<GroupDescribe.Request, GroupDescription> GROUP_DESCRIBE = new AdminMethod<>(
-            "group.describe",
-            GroupDescribe.Request.class,
-            GroupDescription.class,
+    public static final AdminMethod<ConsumerGroupList.Request, ConsumerGroupList.Reply> GROUP_LIST = new AdminMethod<>(
+            "group.list",
+            ConsumerGroupList.Request.class,
+            ConsumerGroupList.Reply.class,
             READ,
-            "Describes a consumer group and its members.");
+            "Lists consumer groups by name.");
 
-    public static final AdminMethod<GroupLag.Request, GroupLag.Reply> GROUP_LAG = new AdminMethod<>(
-            "group.lag", GroupLag.Request.class, GroupLag.Reply.class, READ, "Returns the lag of a consumer group.");
+    public static final AdminMethod<ConsumerGroupDescribe.Request, ConsumerGroupDescription> GROUP_DESCRIBE =
+            new AdminMethod<>(
+                    "group.describe",
+                    ConsumerGroupDescribe.Request.class,
+                    ConsumerGroupDescription.class,
+                    READ,
+                    "Describes a consumer group and its members.");
 
-    public static final AdminMethod<GroupLagHistory.Request, GroupLagHistory.Reply> GROUP_LAG_HISTORY =
+    public static final AdminMethod<ConsumerGroupLag.Request, ConsumerGroupLag.Reply> GROUP_LAG = new AdminMethod<>(
+            "group.lag",
+            ConsumerGroupLag.Request.class,
+            ConsumerGroupLag.Reply.class,
+            READ,
+            "Returns the lag of a consumer group.");
+
+    public static final AdminMethod<ConsumerGroupLagHistory.Request, ConsumerGroupLagHistory.Reply> GROUP_LAG_HISTORY =
             new AdminMethod<>(
                     "group.lag-history",
-                    GroupLagHistory.Request.class,
-                    GroupLagHistory.Reply.class,
+                    ConsumerGroupLagHistory.Request.class,
+                    ConsumerGroupLagHistory.Reply.class,
                     READ,
                     "Returns the lag of a consumer group in the last hour, if the answering node coordinates it.");
 
@@ -143,19 +152,20 @@ public final class AdminMethods {
                     READ,
                     "Lists the open transactions that the answering node coordinates.");
 
-    public static final AdminMethod<GroupSeek.Request, GroupSeek.Reply> GROUP_SEEK = new AdminMethod<>(
+    public static final AdminMethod<ConsumerGroupSeek.Request, ConsumerGroupSeek.Reply> GROUP_SEEK = new AdminMethod<>(
             "group.seek",
-            GroupSeek.Request.class,
-            GroupSeek.Reply.class,
+            ConsumerGroupSeek.Request.class,
+            ConsumerGroupSeek.Reply.class,
             CHANGE,
             "Sets the committed offsets of a consumer group without members.");
 
-    public static final AdminMethod<GroupDelete.Request, GroupDelete.Reply> GROUP_DELETE = new AdminMethod<>(
-            "group.delete",
-            GroupDelete.Request.class,
-            GroupDelete.Reply.class,
-            CHANGE,
-            "Deletes consumer groups without members and their offsets.");
+    public static final AdminMethod<ConsumerGroupDelete.Request, ConsumerGroupDelete.Reply> GROUP_DELETE =
+            new AdminMethod<>(
+                    "group.delete",
+                    ConsumerGroupDelete.Request.class,
+                    ConsumerGroupDelete.Reply.class,
+                    CHANGE,
+                    "Deletes consumer groups without members and their offsets.");
 
     public static final AdminMethod<ClusterInfo.Request, ClusterInfo> CLUSTER_INFO = new AdminMethod<>(
             "cluster.info",

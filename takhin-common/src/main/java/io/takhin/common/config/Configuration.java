@@ -7,7 +7,7 @@ import io.takhin.common.json.Doc;
 public record Configuration(
         @Doc("Identity and data directory of this node.") NodeConfig node,
         @Doc("The listener for Kafka clients.") KafkaConfig kafka,
-        @Doc("Consumer groups of Kafka clients.") GroupsConfig groups,
+        @Doc("Consumer groups of Kafka clients.") ConsumerGroupsConfig groups,
         @Doc("Transactions of Kafka clients.") TransactionsConfig transactions,
         @Doc("The listener for the admin RPC.") AdminConfig admin,
         @Doc("The web page of the admin listener.") PageConfig page,

@@ -113,7 +113,7 @@ class ConfigurationTest {
                                 11)),
                 new Case(
                         "groups",
-                        new GroupsConfig(
+                        new ConsumerGroupsConfig(
                                 100_000,
                                 Duration.ofSeconds(6),
                                 Duration.ofMinutes(30),
@@ -127,7 +127,7 @@ class ConfigurationTest {
                         "{sizeMax: 2, sessionTimeoutMin: 1s, sessionTimeoutMax: 2s, initialRebalanceDelay: 3ms,"
                                 + " sessionTimeout: 4s, heartbeatInterval: 500ms, assignmentInterval: 6ms,"
                                 + " offsetsRetention: 7h, offsetMetadataBytesMax: 8B, offsetsPartitions: 9}",
-                        new GroupsConfig(
+                        new ConsumerGroupsConfig(
                                 2,
                                 Duration.ofSeconds(1),
                                 Duration.ofSeconds(2),

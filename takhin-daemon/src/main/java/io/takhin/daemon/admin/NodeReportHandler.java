@@ -2,7 +2,7 @@ package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.debug.DebugDump;
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.error.ErrorCode;
@@ -35,7 +35,7 @@ record NodeReportHandler(NodeReports reports, IntSupplier connections) {
         return reports.history(request.sinceMs());
     }
 
-    GroupLagHistory.Reply lagHistory(GroupLagHistory.Request request) {
+    ConsumerGroupLagHistory.Reply lagHistory(ConsumerGroupLagHistory.Request request) {
         return reports.lagHistory(request.name(), request.sinceMs());
     }
 

@@ -9,7 +9,7 @@ import static io.takhin.common.security.Acl.Operation.READ;
 
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupList;
+import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.security.Acl;
@@ -109,7 +109,7 @@ final class Routes {
                 AdminMethods.GROUP_LIST,
                 (permits, _) -> permits.requireUser(),
                 whenReady(backend -> new ConsumerGroupMethods(backend, groups.get())::list),
-                (permits, reply) -> new GroupList.Reply(reply.groups().stream()
+                (permits, reply) -> new ConsumerGroupList.Reply(reply.groups().stream()
                         .filter(group -> permits.shows(ResourceType.GROUP, group.name()))
                         .toList()));
         add(

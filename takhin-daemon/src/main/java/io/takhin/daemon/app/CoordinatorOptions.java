@@ -1,7 +1,7 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.common.config.GroupsConfig;
+import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.kafka.txn.TxnSettings;
@@ -16,7 +16,7 @@ final class CoordinatorOptions {
      *
      * @throws TakhinException with USAGE, naming the key
      */
-    static void check(GroupsConfig groups) {
+    static void check(ConsumerGroupsConfig groups) {
         if (groups.sessionTimeoutMin().compareTo(groups.sessionTimeoutMax()) > 0) {
             throw TakhinException.of(
                     ErrorCode.USAGE,

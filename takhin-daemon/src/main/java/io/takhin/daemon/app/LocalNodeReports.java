@@ -3,7 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.admin.debug.Redaction;
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.config.ConfigText;
@@ -82,7 +82,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     }
 
     @Override
-    public GroupLagHistory.Reply lagHistory(String group, long sinceMs) {
+    public ConsumerGroupLagHistory.Reply lagHistory(String group, long sinceMs) {
         return metrics.lagHistory(group, sinceMs);
     }
 

@@ -1,6 +1,6 @@
 package io.takhin.daemon.kafka;
 
-import io.takhin.common.config.GroupsConfig;
+import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.kafka.access.SubscriberAccess;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.SimpleHandler;
@@ -69,7 +69,7 @@ public record Coordinators(
             TopicConfigRules rules,
             NodeRequests nodes,
             ProducerIds producerIds,
-            GroupsConfig groupSettings,
+            ConsumerGroupsConfig groupSettings,
             TxnSettings txnSettings,
             AccessControl access,
             MemoryBudget memory) {

@@ -63,7 +63,7 @@ final class EntryCodec {
                 writeText(out, config.getKey());
                 writeText(out, config.getValue());
             }
-            var runs = GroupSequence.of(topic.groups());
+            var runs = DataGroupSequence.of(topic.groups());
             out.writeInt(runs.size());
             for (var run : runs) {
                 out.writeInt(run.first());
@@ -119,7 +119,7 @@ final class EntryCodec {
     private static List<Integer> readGroups(DataInputStream in) throws IOException {
         var groups = new ArrayList<Integer>();
         for (int left = in.readInt(); left > 0; left--) {
-            var run = new GroupSequence(in.readInt(), in.readInt(), in.readInt());
+            var run = new DataGroupSequence(in.readInt(), in.readInt(), in.readInt());
             if (run.count() < 1 || groups.size() + (long) run.count() > MetadataMachine.PARTITIONS_MAX) {
                 throw new IOException("invalid run of " + run.count() + " partitions after " + groups.size());
             }

@@ -1,6 +1,6 @@
 package io.takhin.daemon.metrics;
 
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ final class LagHistory {
         private int last;
 
         private Series() {
-            Arrays.fill(records, (int) GroupLagHistory.UNKNOWN);
+            Arrays.fill(records, (int) ConsumerGroupLagHistory.UNKNOWN);
         }
     }
 
@@ -45,7 +45,7 @@ final class LagHistory {
         added++;
         atMs[slot] = nowMs;
         series.values().removeIf(old -> old.last <= added - POINTS);
-        series.values().forEach(known -> known.records[slot] = (int) GroupLagHistory.UNKNOWN);
+        series.values().forEach(known -> known.records[slot] = (int) ConsumerGroupLagHistory.UNKNOWN);
         var kept = lags.keySet().stream().limit(SERIES_MAX).collect(Collectors.toSet());
         if (Stream.concat(series.keySet().stream(), kept.stream()).distinct().count() > SERIES_MAX) {
             series.keySet().retainAll(kept);
@@ -58,21 +58,21 @@ final class LagHistory {
     }
 
     /** The lag of a consumer group after a time, in ms since the epoch. */
-    synchronized GroupLagHistory.Reply since(String group, long sinceMs) {
+    synchronized ConsumerGroupLagHistory.Reply since(String group, long sinceMs) {
         int[] slots = IntStream.range(Math.max(0, added - POINTS), added)
                 .map(number -> number % POINTS)
                 .filter(slot -> atMs[slot] > sinceMs)
                 .toArray();
         var partitions = series.entrySet().stream()
                 .filter(entry -> entry.getKey().group.equals(group))
-                .map(entry -> new GroupLagHistory.Partition(
+                .map(entry -> new ConsumerGroupLagHistory.Partition(
                         entry.getKey().topic,
                         entry.getKey().partition,
                         boxed(Arrays.stream(slots).mapToLong(slot -> entry.getValue().records[slot]))))
-                .sorted(Comparator.comparing(GroupLagHistory.Partition::topic)
-                        .thenComparingInt(GroupLagHistory.Partition::partition))
+                .sorted(Comparator.comparing(ConsumerGroupLagHistory.Partition::topic)
+                        .thenComparingInt(ConsumerGroupLagHistory.Partition::partition))
                 .toList();
-        return new GroupLagHistory.Reply(boxed(Arrays.stream(slots).mapToLong(slot -> atMs[slot])), partitions);
+        return new ConsumerGroupLagHistory.Reply(boxed(Arrays.stream(slots).mapToLong(slot -> atMs[slot])), partitions);
     }
 
     private static List<Long> boxed(LongStream values) {

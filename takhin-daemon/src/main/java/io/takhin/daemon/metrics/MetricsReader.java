@@ -1,6 +1,6 @@
 package io.takhin.daemon.metrics;
 
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
@@ -125,7 +125,7 @@ public final class MetricsReader implements AutoCloseable {
     }
 
     /** The lag of a consumer group in the last hour, after a time in ms since the epoch. */
-    public GroupLagHistory.Reply lagHistory(String group, long sinceMs) {
+    public ConsumerGroupLagHistory.Reply lagHistory(String group, long sinceMs) {
         return lags.history().since(group, sinceMs);
     }
 

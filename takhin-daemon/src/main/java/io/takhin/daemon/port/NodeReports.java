@@ -2,7 +2,7 @@ package io.takhin.daemon.port;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import java.util.List;
@@ -34,7 +34,7 @@ public interface NodeReports {
     /**
      * The lag of a consumer group in the last hour, if this node coordinates it, after a time in ms since the epoch.
      */
-    GroupLagHistory.Reply lagHistory(String group, long sinceMs);
+    ConsumerGroupLagHistory.Reply lagHistory(String group, long sinceMs);
 
     /** Metrics in Prometheus's text format 0.0.4. */
     String prometheus(NodeMetrics metrics);

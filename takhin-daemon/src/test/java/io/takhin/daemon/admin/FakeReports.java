@@ -2,7 +2,7 @@ package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.Latency;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
@@ -58,8 +58,8 @@ final class FakeReports implements NodeReports {
     }
 
     @Override
-    public GroupLagHistory.Reply lagHistory(String group, long sinceMs) {
-        return new GroupLagHistory.Reply(List.of(), List.of());
+    public ConsumerGroupLagHistory.Reply lagHistory(String group, long sinceMs) {
+        return new ConsumerGroupLagHistory.Reply(List.of(), List.of());
     }
 
     @Override

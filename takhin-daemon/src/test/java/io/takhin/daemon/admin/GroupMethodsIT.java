@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.model.OffsetSpec;
@@ -48,8 +48,8 @@ class GroupMethodsIT {
         setup.close();
     }
 
-    private GroupSeek.Reply seek(String to, List<Integer> partitions, boolean dryRun) {
-        var request = new GroupSeek.Request("g", List.of(), partitions, OffsetSpec.parse(to), dryRun);
+    private ConsumerGroupSeek.Reply seek(String to, List<Integer> partitions, boolean dryRun) {
+        var request = new ConsumerGroupSeek.Request("g", List.of(), partitions, OffsetSpec.parse(to), dryRun);
         return setup.client.call(AdminMethods.GROUP_SEEK, request, AdminSetup.TIMEOUT);
     }
 
@@ -59,17 +59,18 @@ class GroupMethodsIT {
         setup.groups.add("g", List.of(MEMBER), Map.of(FIRST, 4L, GONE, 9L));
 
         // When
-        var lag = setup.client.call(AdminMethods.GROUP_LAG, new GroupLag.Request("g", List.of()), AdminSetup.TIMEOUT);
+        var lag = setup.client.call(
+                AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request("g", List.of()), AdminSetup.TIMEOUT);
 
         // Then
         assertEquals(
-                new GroupLag.Reply(
+                new ConsumerGroupLag.Reply(
                         "g",
                         "Stable",
                         6,
                         List.of(
-                                new GroupLag.Partition("t", 0, 4L, 10, 6, null),
-                                new GroupLag.Partition("t", 1, null, 0, 0, "m-1"))),
+                                new ConsumerGroupLag.Partition("t", 0, 4L, 10, 6, null),
+                                new ConsumerGroupLag.Partition("t", 1, null, 0, 0, "m-1"))),
                 lag);
     }
 
@@ -79,8 +80,8 @@ class GroupMethodsIT {
         setup.groups.add("g", List.of(), Map.of());
 
         // When
-        var lag =
-                setup.client.call(AdminMethods.GROUP_LAG, new GroupLag.Request("g", List.of("t")), AdminSetup.TIMEOUT);
+        var lag = setup.client.call(
+                AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request("g", List.of("t")), AdminSetup.TIMEOUT);
 
         // Then
         assertEquals(10, lag.total());
@@ -96,7 +97,7 @@ class GroupMethodsIT {
 
         // Then
         assertEquals(Change.CHANGED, moved.change());
-        assertEquals(List.of(new GroupSeek.Moved("t", 0, 4L, 7)), moved.partitions());
+        assertEquals(List.of(new ConsumerGroupSeek.Moved("t", 0, 4L, 7)), moved.partitions());
         assertEquals(Map.of(FIRST, 7L, SECOND, 0L), setup.groups.committed("g"));
     }
 
@@ -109,7 +110,7 @@ class GroupMethodsIT {
         var moved = seek("5000", List.of(), false);
 
         // Then
-        assertEquals(List.of(new GroupSeek.Moved("t", 0, 4L, 10)), moved.partitions());
+        assertEquals(List.of(new ConsumerGroupSeek.Moved("t", 0, 4L, 10)), moved.partitions());
     }
 
     @Test
@@ -136,7 +137,9 @@ class GroupMethodsIT {
         // When
         var seek = AdminSetup.error(() -> seek("start", List.of(), true));
         var deleted = setup.client.call(
-                AdminMethods.GROUP_DELETE, new GroupDelete.Request(List.of("g"), false, true), AdminSetup.TIMEOUT);
+                AdminMethods.GROUP_DELETE,
+                new ConsumerGroupDelete.Request(List.of("g"), false, true),
+                AdminSetup.TIMEOUT);
 
         // Then
         assertEquals(ErrorCode.REFUSED, seek.code());
@@ -147,8 +150,8 @@ class GroupMethodsIT {
     @Test
     void createsAGroupAtOffsetsOfNamedTopics() {
         // Given
-        var dry = new GroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), true);
-        var real = new GroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), false);
+        var dry = new ConsumerGroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), true);
+        var real = new ConsumerGroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), false);
 
         // When
         var planned = setup.client.call(AdminMethods.GROUP_SEEK, dry, AdminSetup.TIMEOUT);
@@ -165,7 +168,7 @@ class GroupMethodsIT {
     @Test
     void reportsAnUnknownGroup() {
         // Given
-        var request = new GroupDelete.Request(List.of("g", "h"), true, false);
+        var request = new ConsumerGroupDelete.Request(List.of("g", "h"), true, false);
         setup.groups.add("h", List.of(), Map.of());
 
         // When
@@ -176,6 +179,8 @@ class GroupMethodsIT {
         assertEquals(ErrorCode.NOT_FOUND, seek.code());
         assertEquals(
                 List.of(Change.UNCHANGED, Change.DELETED),
-                deleted.groups().stream().map(GroupDelete.Deleted::change).toList());
+                deleted.groups().stream()
+                        .map(ConsumerGroupDelete.Deleted::change)
+                        .toList());
     }
 }

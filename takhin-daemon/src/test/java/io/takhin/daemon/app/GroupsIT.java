@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.HttpAdminClient;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupDescribe;
-import io.takhin.common.admin.group.GroupDescription;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDescribe;
+import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -129,14 +129,14 @@ class GroupsIT {
     @ValueSource(strings = {"classic", "consumer"})
     void isListedDescribedMeasuredMovedAndDeleted(String protocol) throws IOException, InterruptedException {
         // Given
-        var seek = new GroupSeek.Request("billing", List.of(), List.of(), OffsetSpec.parse("-1"), false);
+        var seek = new ConsumerGroupSeek.Request("billing", List.of(), List.of(), OffsetSpec.parse("-1"), false);
         var created = call(
                 AdminMethods.GROUP_SEEK,
-                new GroupSeek.Request("late", List.of("orders"), List.of(), OffsetSpec.parse("-2"), false));
-        var lateLag = call(AdminMethods.GROUP_LAG, new GroupLag.Request("late", List.of()));
-        call(AdminMethods.GROUP_DELETE, new GroupDelete.Request(List.of("late"), false, false));
-        GroupDescription described;
-        GroupLag.Reply lag;
+                new ConsumerGroupSeek.Request("late", List.of("orders"), List.of(), OffsetSpec.parse("-2"), false));
+        var lateLag = call(AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request("late", List.of()));
+        call(AdminMethods.GROUP_DELETE, new ConsumerGroupDelete.Request(List.of("late"), false, false));
+        ConsumerGroupDescription described;
+        ConsumerGroupLag.Reply lag;
         TakhinException refused;
         try (var consumer = consumer(protocol)) {
             consumer.subscribe(List.of("orders"));
@@ -144,8 +144,8 @@ class GroupsIT {
             consumer.commitSync();
 
             // When
-            described = call(AdminMethods.GROUP_DESCRIBE, new GroupDescribe.Request("billing"));
-            lag = call(AdminMethods.GROUP_LAG, new GroupLag.Request("billing", List.of()));
+            described = call(AdminMethods.GROUP_DESCRIBE, new ConsumerGroupDescribe.Request("billing"));
+            lag = call(AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request("billing", List.of()));
             awaitMetric("takhin_consumer_lag_records{group=\"billing\",topic=\"orders\"} 6");
             refused = assertThrows(TakhinException.class, () -> call(AdminMethods.GROUP_SEEK, seek));
         }
@@ -155,9 +155,10 @@ class GroupsIT {
             consumer.subscribe(List.of("orders"));
             next = read(consumer);
         }
-        var listed = call(AdminMethods.GROUP_LIST, new GroupList.Request());
-        var deleted = call(AdminMethods.GROUP_DELETE, new GroupDelete.Request(List.of("billing"), false, false));
-        var left = call(AdminMethods.GROUP_LIST, new GroupList.Request());
+        var listed = call(AdminMethods.GROUP_LIST, new ConsumerGroupList.Request());
+        var deleted =
+                call(AdminMethods.GROUP_DELETE, new ConsumerGroupDelete.Request(List.of("billing"), false, false));
+        var left = call(AdminMethods.GROUP_LIST, new ConsumerGroupList.Request());
 
         // Then
         assertEquals(
@@ -166,10 +167,10 @@ class GroupsIT {
         var member = described.members().getFirst();
         assertEquals("app", member.client());
         assertEquals("127.0.0.1", member.host());
-        assertEquals(List.of(new GroupDescription.Assigned("orders", List.of(0))), member.assigned());
-        assertEquals(List.of(new GroupLag.Partition("orders", 0, 4L, 10, 6, member.id())), lag.partitions());
+        assertEquals(List.of(new ConsumerGroupDescription.Assigned("orders", List.of(0))), member.assigned());
+        assertEquals(List.of(new ConsumerGroupLag.Partition("orders", 0, 4L, 10, 6, member.id())), lag.partitions());
         assertEquals(ErrorCode.REFUSED, refused.error().code());
-        assertEquals(List.of(new GroupSeek.Moved("orders", 0, 4L, 9)), moved.partitions());
+        assertEquals(List.of(new ConsumerGroupSeek.Moved("orders", 0, 4L, 9)), moved.partitions());
         assertEquals(List.of("v9"), next);
         assertEquals(Change.CREATED, created.change());
         assertEquals(2, lateLag.total());

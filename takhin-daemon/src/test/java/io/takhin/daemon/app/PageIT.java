@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupList;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.MembersList;
 import io.takhin.common.admin.topic.TopicDescribe;
@@ -137,14 +137,14 @@ class PageIT {
 
             tab.evaluate("location.hash = '#/groups'");
             awaitEqual(
-                    () -> cluster.call(1, AdminMethods.GROUP_LIST, new GroupList.Request()).groups().stream()
+                    () -> cluster.call(1, AdminMethods.GROUP_LIST, new ConsumerGroupList.Request()).groups().stream()
                             .flatMap(group -> Stream.of(group.name(), group.state())),
                     () -> tab.texts("tr[data-test=group] > :nth-child(-n+2)"));
 
             tab.evaluate("location.hash = " + quoted("#/groups/" + GROUP));
             awaitEqual(
                     () -> cluster
-                            .call(1, AdminMethods.GROUP_LAG, new GroupLag.Request(PageSamples.GROUP, List.of()))
+                            .call(1, AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request(PageSamples.GROUP, List.of()))
                             .partitions()
                             .stream()
                             .flatMap(one -> Stream.of(

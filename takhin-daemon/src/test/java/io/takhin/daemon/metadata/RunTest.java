@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RunTest {
 
-    private static List<Integer> unpack(List<GroupSequence> runs) {
+    private static List<Integer> unpack(List<DataGroupSequence> runs) {
         var groups = new ArrayList<Integer>();
         runs.forEach(run -> run.addTo(groups));
         return groups;
@@ -25,7 +25,7 @@ class RunTest {
                     IntStream.range(0, 100_000).mapToObj(i -> (i + 5) % groups).toList();
 
             // When
-            var runs = GroupSequence.of(spread);
+            var runs = DataGroupSequence.of(spread);
 
             // Then
             assertEquals(1, runs.size(), groups + " groups");
@@ -43,11 +43,11 @@ class RunTest {
                     .toList();
 
             // When
-            var unpacked = unpack(GroupSequence.of(groups));
+            var unpacked = unpack(DataGroupSequence.of(groups));
 
             // Then
             assertEquals(groups, unpacked, "seed " + seed);
         }
-        assertEquals(Collections.nCopies(3, 7), unpack(GroupSequence.of(Collections.nCopies(3, 7))));
+        assertEquals(Collections.nCopies(3, 7), unpack(DataGroupSequence.of(Collections.nCopies(3, 7))));
     }
 }

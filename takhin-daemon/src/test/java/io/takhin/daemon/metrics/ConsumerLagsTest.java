@@ -2,7 +2,7 @@ package io.takhin.daemon.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.ConsumerLag;
 import java.time.Instant;
 import java.util.Collections;
@@ -95,13 +95,14 @@ class ConsumerLagsTest {
 
         // Then
         assertEquals(List.of(START_MS, START_MS + 5000, START_MS + 10_000), all.atMs());
-        assertEquals(List.of(new GroupLagHistory.Partition("orders", 0, List.of(-1L, 60L, 30L))), all.partitions());
-        assertEquals(List.of(new GroupLagHistory.Partition("orders", 0, List.of(30L))), newest.partitions());
+        assertEquals(
+                List.of(new ConsumerGroupLagHistory.Partition("orders", 0, List.of(-1L, 60L, 30L))), all.partitions());
+        assertEquals(List.of(new ConsumerGroupLagHistory.Partition("orders", 0, List.of(30L))), newest.partitions());
         assertEquals(List.of(), other.partitions());
         assertEquals(
                 List.of(Collections.nCopies(History.POINTS, 30L)),
                 lags.history().since("billing", 0).partitions().stream()
-                        .map(GroupLagHistory.Partition::records)
+                        .map(ConsumerGroupLagHistory.Partition::records)
                         .toList());
     }
 

@@ -2,7 +2,7 @@ package io.takhin.daemon.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.Latency;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.daemon.metrics.TopicMeter.Counts;
@@ -74,7 +74,7 @@ class HistoryTest {
 
         // Then
         assertEquals(
-                List.of(new GroupLagHistory.Partition("orders", 0, List.of(-1L, 7L))),
+                List.of(new ConsumerGroupLagHistory.Partition("orders", 0, List.of(-1L, 7L))),
                 lags.since("billing", 0).partitions());
         assertEquals(
                 LagHistory.SERIES_MAX - 1,

@@ -7,7 +7,7 @@ import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.client.Login;
 import io.takhin.common.admin.client.ServerTrust;
-import io.takhin.common.admin.group.GroupLag;
+import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserLogin;
 import io.takhin.common.admin.stream.ProduceOpen;
@@ -318,7 +318,10 @@ final class Attackers {
                 new Attack("lag of a consumer group", 3, 1, turns -> {
                     try (var admin = admin(turns, GREEDY)) {
                         do {
-                            admin.call(AdminMethods.GROUP_LAG, new GroupLag.Request(GREEDY, List.of(BULK)), TIMEOUT);
+                            admin.call(
+                                    AdminMethods.GROUP_LAG,
+                                    new ConsumerGroupLag.Request(GREEDY, List.of(BULK)),
+                                    TIMEOUT);
                         } while (turns.next());
                     }
                 }),

@@ -8,7 +8,7 @@ import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
-import io.takhin.common.admin.group.GroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.Quota;
 import io.takhin.common.admin.security.QuotaAlter;
@@ -146,7 +146,7 @@ class HostileUsersIT {
                     AdminMethods.TOPIC_CREATE,
                     new TopicCreate.Request(topic, 3, 3, Map.of(), false, false, false));
         }
-        var start = new GroupSeek.Request(
+        var start = new ConsumerGroupSeek.Request(
                 Attackers.GREEDY, List.of(Attackers.BULK), List.of(), OffsetSpec.parse("start"), false);
         call(operator, AdminMethods.GROUP_SEEK, start);
         for (var user : List.of("shop", Attackers.NOTHING, Attackers.WRITER, Attackers.GREEDY)) {

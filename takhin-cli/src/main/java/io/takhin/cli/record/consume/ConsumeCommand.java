@@ -11,8 +11,8 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.format.Format;
-import io.takhin.cli.record.group.GroupConsumption;
-import io.takhin.cli.record.group.GroupRequest;
+import io.takhin.cli.record.group.ConsumerGroupConsumption;
+import io.takhin.cli.record.group.ConsumerGroupRequest;
 import io.takhin.cli.record.group.KafkaLogin;
 import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.AdminMethods;
@@ -254,9 +254,9 @@ public final class ConsumeCommand implements Command {
                 }
             }
         }
-        GroupConsumption.run(
+        ConsumerGroupConsumption.run(
                 invocation,
-                new GroupRequest(
+                new ConsumerGroupRequest(
                         invocation.get(GROUP).orElseThrow(),
                         request.topics(),
                         kafka,

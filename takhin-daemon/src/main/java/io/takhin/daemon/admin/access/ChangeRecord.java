@@ -1,6 +1,6 @@
 package io.takhin.daemon.admin.access;
 
-import io.takhin.common.admin.group.GroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicDelete;
@@ -47,7 +47,7 @@ public final class ChangeRecord {
                         deleted.topics().stream()
                                 .map(topic -> new Result(topic.name(), topic.change(), topic.error()))
                                 .toList());
-            case GroupDelete.Reply deleted ->
+            case ConsumerGroupDelete.Reply deleted ->
                 write(
                         audit,
                         caller,

@@ -1,9 +1,9 @@
 package io.takhin.daemon.admin.access;
 
 import io.takhin.common.admin.cluster.Health;
-import io.takhin.common.admin.group.GroupDescription;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupLagHistory;
+import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.metrics.OfflineReplicas;
@@ -52,15 +52,15 @@ public record VisibleParts(ClusterState backend) {
     }
 
     /** Omits the assigned partitions of hidden topics. */
-    public static GroupDescription of(Permits permits, GroupDescription group) {
-        return new GroupDescription(
+    public static ConsumerGroupDescription of(Permits permits, ConsumerGroupDescription group) {
+        return new ConsumerGroupDescription(
                 group.name(),
                 group.protocol(),
                 group.state(),
                 group.coordinator(),
                 group.assignor(),
                 group.members().stream()
-                        .map(member -> new GroupDescription.Member(
+                        .map(member -> new ConsumerGroupDescription.Member(
                                 member.id(),
                                 member.instance(),
                                 member.client(),
@@ -72,16 +72,16 @@ public record VisibleParts(ClusterState backend) {
     }
 
     /** Omits the partitions of hidden topics. */
-    public static GroupLag.Reply of(Permits permits, GroupLag.Reply reply) {
+    public static ConsumerGroupLag.Reply of(Permits permits, ConsumerGroupLag.Reply reply) {
         var partitions = reply.partitions().stream()
                 .filter(partition -> permits.shows(partition.topic()))
                 .toList();
-        return new GroupLag.Reply(reply.name(), reply.state(), GroupLag.total(partitions), partitions);
+        return new ConsumerGroupLag.Reply(reply.name(), reply.state(), ConsumerGroupLag.total(partitions), partitions);
     }
 
     /** Omits the partitions of hidden topics. */
-    public static GroupLagHistory.Reply of(Permits permits, GroupLagHistory.Reply reply) {
-        return new GroupLagHistory.Reply(
+    public static ConsumerGroupLagHistory.Reply of(Permits permits, ConsumerGroupLagHistory.Reply reply) {
+        return new ConsumerGroupLagHistory.Reply(
                 reply.atMs(),
                 reply.partitions().stream()
                         .filter(partition -> permits.shows(partition.topic()))

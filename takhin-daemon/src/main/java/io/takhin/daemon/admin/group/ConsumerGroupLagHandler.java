@@ -1,6 +1,6 @@
 package io.takhin.daemon.admin.group;
 
-import io.takhin.common.admin.group.GroupLag;
+import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
 import io.takhin.daemon.admin.UnaryHandler;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Method group.lag. The reply includes the partitions that the consumer group reads or has committed offsets for, and
  * all partitions of explicitly requested topics. Deleted partitions are omitted.
  */
-public final class ConsumerGroupLagHandler implements UnaryHandler<GroupLag.Request, GroupLag.Reply> {
+public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroupLag.Request, ConsumerGroupLag.Reply> {
 
     private final RecordBatches records;
     private final ConsumerGroups groups;
@@ -38,7 +38,7 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<GroupLag.Requ
     }
 
     @Override
-    public GroupLag.Reply handle(GroupLag.Request request, Call call) {
+    public ConsumerGroupLag.Reply handle(ConsumerGroupLag.Request request, Call call) {
         var found = groups.describe(request.name(), call);
         var readers = readers(found);
         var committed = groups.offsets(request.name(), call);
@@ -50,10 +50,11 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<GroupLag.Requ
         shown.addAll(groups.ofTopics(requested));
         shown.removeIf(partition -> groups.partition(partition).isEmpty());
         var partitions = partitions(List.copyOf(shown), readers, committed, call);
-        return new GroupLag.Reply(request.name(), found.group().state(), GroupLag.total(partitions), partitions);
+        return new ConsumerGroupLag.Reply(
+                request.name(), found.group().state(), ConsumerGroupLag.total(partitions), partitions);
     }
 
-    private List<GroupLag.Partition> partitions(
+    private List<ConsumerGroupLag.Partition> partitions(
             List<NamedPartition> shown,
             Map<NamedPartition, String> readers,
             Map<NamedPartition, Long> committed,
@@ -70,13 +71,13 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<GroupLag.Requ
                     from(committed.get(shown.get(i)), ranges.get(i)),
                     ranges.get(i).end()));
         }
-        var partitions = new ArrayList<GroupLag.Partition>();
+        var partitions = new ArrayList<ConsumerGroupLag.Partition>();
         for (int i = 0; i < ids.size(); i++) {
             var partition = shown.get(i);
             @Nullable Long offset = committed.get(partition);
             var range = ranges.get(i);
             boolean any = call.read(unread.get(i).thenApply(Outcome::done));
-            partitions.add(new GroupLag.Partition(
+            partitions.add(new ConsumerGroupLag.Partition(
                     partition.topic(),
                     partition.partition(),
                     offset,

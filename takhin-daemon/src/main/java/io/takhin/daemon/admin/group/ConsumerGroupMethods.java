@@ -1,10 +1,10 @@
 package io.takhin.daemon.admin.group;
 
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupDescribe;
-import io.takhin.common.admin.group.GroupDescription;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSummary;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDescribe;
+import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
@@ -27,17 +27,17 @@ import java.util.stream.Collectors;
 /** Methods group.list, group.describe and group.delete. */
 public record ConsumerGroupMethods(ClusterState backend, ConsumerGroupAdmin groups) {
 
-    public GroupList.Reply list(GroupList.Request request, Call call) {
-        return new GroupList.Reply(call.read(groups.list(call.left())).stream()
-                .map(group -> new GroupSummary(
+    public ConsumerGroupList.Reply list(ConsumerGroupList.Request request, Call call) {
+        return new ConsumerGroupList.Reply(call.read(groups.list(call.left())).stream()
+                .map(group -> new ConsumerGroupSummary(
                         group.name(), group.protocol(), group.state(), Integer.toString(group.coordinator())))
                 .toList());
     }
 
-    public GroupDescription describe(GroupDescribe.Request request, Call call) {
+    public ConsumerGroupDescription describe(ConsumerGroupDescribe.Request request, Call call) {
         var found = new ConsumerGroups(backend, groups).describe(request.name(), call);
         var group = found.group();
-        return new GroupDescription(
+        return new ConsumerGroupDescription(
                 group.name(),
                 group.protocol(),
                 group.state(),
@@ -49,12 +49,12 @@ public record ConsumerGroupMethods(ClusterState backend, ConsumerGroupAdmin grou
                         .toList());
     }
 
-    private static GroupDescription.Member member(Member member) {
-        return new GroupDescription.Member(
+    private static ConsumerGroupDescription.Member member(Member member) {
+        return new ConsumerGroupDescription.Member(
                 member.id(), member.instance().orElse(null), member.client(), member.host(), assigned(member));
     }
 
-    private static List<GroupDescription.Assigned> assigned(Member member) {
+    private static List<ConsumerGroupDescription.Assigned> assigned(Member member) {
         return member.assigned().stream()
                 .collect(Collectors.groupingBy(
                         NamedPartition::topic,
@@ -62,37 +62,38 @@ public record ConsumerGroupMethods(ClusterState backend, ConsumerGroupAdmin grou
                         Collectors.mapping(NamedPartition::partition, Collectors.toList())))
                 .entrySet()
                 .stream()
-                .map(topic -> new GroupDescription.Assigned(
+                .map(topic -> new ConsumerGroupDescription.Assigned(
                         topic.getKey(), topic.getValue().stream().sorted().toList()))
                 .toList();
     }
 
-    public GroupDelete.Reply delete(GroupDelete.Request request, Call call) {
+    public ConsumerGroupDelete.Reply delete(ConsumerGroupDelete.Request request, Call call) {
         if (request.names().isEmpty()) {
             throw TakhinException.of(ErrorCode.USAGE, "no group specified");
         }
         if (new HashSet<>(request.names()).size() < request.names().size()) {
             throw TakhinException.of(ErrorCode.USAGE, "a group is specified twice");
         }
-        return new GroupDelete.Reply(
+        return new ConsumerGroupDelete.Reply(
                 request.dryRun(),
                 request.names().stream()
                         .map(name -> delete(name, request, call))
                         .toList());
     }
 
-    private GroupDelete.Deleted delete(String name, GroupDelete.Request request, Call call) {
+    private ConsumerGroupDelete.Deleted delete(String name, ConsumerGroupDelete.Request request, Call call) {
         var outcome = request.dryRun()
                 ? checkEmpty(call.outcome(groups.describe(name, call.left())), name)
                 : call.outcome(groups.delete(name, call.left()));
         return switch (outcome) {
-            case Outcome.Done<Boolean> _ -> new GroupDelete.Deleted(name, Change.DELETED, null);
+            case Outcome.Done<Boolean> _ -> new ConsumerGroupDelete.Deleted(name, Change.DELETED, null);
             case Outcome.Rejected<Boolean>(var rejection) -> {
                 boolean ignored = request.ifExists() && rejection.reason() == Reason.UNKNOWN_GROUP;
-                yield new GroupDelete.Deleted(name, Change.UNCHANGED, ignored ? null : Rejections.error(rejection));
+                yield new ConsumerGroupDelete.Deleted(
+                        name, Change.UNCHANGED, ignored ? null : Rejections.error(rejection));
             }
             case Outcome.Unknown<Boolean>(var message) ->
-                new GroupDelete.Deleted(name, Change.UNCHANGED, Call.unknown(message, Applied.UNKNOWN));
+                new ConsumerGroupDelete.Deleted(name, Change.UNCHANGED, Call.unknown(message, Applied.UNKNOWN));
         };
     }
 

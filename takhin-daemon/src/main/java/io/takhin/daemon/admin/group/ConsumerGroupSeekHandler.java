@@ -1,6 +1,6 @@
 package io.takhin.daemon.admin.group;
 
-import io.takhin.common.admin.group.GroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -28,7 +28,8 @@ import java.util.Optional;
  * overwrite the new offsets. The coordinator rejects the commit if a member joins after the check. With topics, it
  * creates a missing consumer group.
  */
-public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Request, GroupSeek.Reply> {
+public final class ConsumerGroupSeekHandler
+        implements UnaryHandler<ConsumerGroupSeek.Request, ConsumerGroupSeek.Reply> {
 
     private final ConsumerGroupAdmin admin;
     private final ConsumerGroups groups;
@@ -42,7 +43,7 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
     }
 
     @Override
-    public GroupSeek.Reply handle(GroupSeek.Request request, Call call) {
+    public ConsumerGroupSeek.Reply handle(ConsumerGroupSeek.Request request, Call call) {
         var group = groups.find(request.name(), call);
         group.ifPresent(ConsumerGroupSeekHandler::requireEmpty);
         if (group.isEmpty() && request.topics().isEmpty()) {
@@ -71,13 +72,13 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
         requireAny(request, present);
         var ranges = offsets.ranges(ids, Isolation.READ_UNCOMMITTED, call);
         var resolved = offsets.resolve(ids, ranges, request.to(), call);
-        var moved = new ArrayList<GroupSeek.Moved>();
+        var moved = new ArrayList<ConsumerGroupSeek.Moved>();
         var changes = new ArrayList<Committed>();
         for (int i = 0; i < present.size(); i++) {
             var target = present.get(i);
             var before = committed.get(target);
             long offset = ranges.get(i).within(resolved.get(i));
-            moved.add(new GroupSeek.Moved(target.topic(), target.partition(), before, offset));
+            moved.add(new ConsumerGroupSeek.Moved(target.topic(), target.partition(), before, offset));
             if (before == null || before != offset) {
                 changes.add(new Committed(target, offset));
             }
@@ -86,7 +87,7 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
             call.change(admin.commit(request.name(), changes, call.left()));
         }
         var change = group.isEmpty() ? Change.CREATED : changes.isEmpty() ? Change.UNCHANGED : Change.CHANGED;
-        return new GroupSeek.Reply(change, request.dryRun(), request.name(), moved);
+        return new ConsumerGroupSeek.Reply(change, request.dryRun(), request.name(), moved);
     }
 
     private static void requireEmpty(ConsumerGroupAdmin.Description found) {
@@ -99,7 +100,7 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
         }
     }
 
-    private List<NamedPartition> targets(GroupSeek.Request request, Map<NamedPartition, Long> committed) {
+    private List<NamedPartition> targets(ConsumerGroupSeek.Request request, Map<NamedPartition, Long> committed) {
         var requested = new HashSet<>(request.partitions());
         var all = request.topics().isEmpty() ? List.copyOf(committed.keySet()) : groups.ofTopics(request.topics());
         return all.stream()
@@ -107,7 +108,7 @@ public final class ConsumerGroupSeekHandler implements UnaryHandler<GroupSeek.Re
                 .toList();
     }
 
-    private static void requireAny(GroupSeek.Request request, List<NamedPartition> targets) {
+    private static void requireAny(ConsumerGroupSeek.Request request, List<NamedPartition> targets) {
         if (targets.isEmpty()) {
             var what = request.partitions().isEmpty() ? "offsets" : "offsets of these partitions";
             throw TakhinException.of(ErrorCode.NOT_FOUND, "group \"" + request.name() + "\" has no " + what)

@@ -1,6 +1,6 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.common.config.GroupsConfig;
+import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.kafka.config.ResourceConfigs;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
@@ -82,7 +82,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
             Backend backend,
             RecordBatches records,
             TopicConfigRules rules,
-            GroupsConfig settings,
+            ConsumerGroupsConfig settings,
             StateLogs.TransactionCheck check,
             Authorizer subscribers,
             StateLimit limit) {

@@ -1,6 +1,6 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.common.config.GroupsConfig;
+import io.takhin.common.config.ConsumerGroupsConfig;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +19,7 @@ final class CoordinatorConfigs {
 
     private CoordinatorConfigs() {}
 
-    static Map<String, Object> of(GroupsConfig groups) {
+    static Map<String, Object> of(ConsumerGroupsConfig groups) {
         var all = new HashMap<String, Object>();
         all.put(GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG, groups.offsetsPartitions());
         all.put(GroupCoordinatorConfig.OFFSETS_TOPIC_SEGMENT_BYTES_CONFIG, SEGMENT_BYTES);

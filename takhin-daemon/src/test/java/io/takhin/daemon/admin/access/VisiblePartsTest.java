@@ -2,7 +2,7 @@ package io.takhin.daemon.admin.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.takhin.common.admin.group.GroupLag;
+import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.daemon.port.security.AccessRule;
 import io.takhin.daemon.port.security.AnonymousClients;
 import io.takhin.daemon.port.security.Caller;
@@ -20,13 +20,14 @@ class VisiblePartsTest {
                 new AccessRule((_, name) -> name.equals("orders")),
                 new AnonymousClients(InstantSource.system()),
                 new Caller("User:shop", InetAddress.getLoopbackAddress(), false));
-        var shown = new GroupLag.Partition("orders", 0, 5L, 7, 2, null);
-        var hidden = new GroupLag.Partition("salaries", 0, 5L, 1005, 1000, null);
+        var shown = new ConsumerGroupLag.Partition("orders", 0, 5L, 7, 2, null);
+        var hidden = new ConsumerGroupLag.Partition("salaries", 0, 5L, 1005, 1000, null);
 
         // When
-        var reply = VisibleParts.of(permits, new GroupLag.Reply("billing", "Empty", 1002, List.of(hidden, shown)));
+        var reply =
+                VisibleParts.of(permits, new ConsumerGroupLag.Reply("billing", "Empty", 1002, List.of(hidden, shown)));
 
         // Then
-        assertEquals(new GroupLag.Reply("billing", "Empty", 2, List.of(shown)), reply);
+        assertEquals(new ConsumerGroupLag.Reply("billing", "Empty", 2, List.of(shown)), reply);
     }
 }

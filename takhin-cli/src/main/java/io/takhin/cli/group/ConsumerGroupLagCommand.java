@@ -12,8 +12,8 @@ import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupLag;
-import io.takhin.common.admin.group.GroupLag.Partition;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupLag.Partition;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -22,10 +22,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** {@code group lag}. */
-public final class GroupLagCommand implements Command {
+public final class ConsumerGroupLagCommand implements Command {
 
     private static final Option<List<String>> TOPICS =
-            GroupOptions.topics("only this topic; repeatable (default: all topics of the group)");
+            ConsumerGroupOptions.topics("only this topic; repeatable (default: all topics of the group)");
     private static final Option<Optional<Long>> MAX =
             Option.value("--max", "N", "exit 10 if the total lag is over N records", Values::longCount);
 
@@ -38,13 +38,15 @@ public final class GroupLagCommand implements Command {
             .kept()
             .wideLeft("MEMBER", partition -> Objects.requireNonNullElse(partition.member(), "-"));
 
-    private static final View<GroupLag.Reply> VIEW = new View<>(
-            GroupLag.Reply::partitions, reply -> List.of(Long.toString(reply.total())), GroupLagCommand::layout);
+    private static final View<ConsumerGroupLag.Reply> VIEW = new View<>(
+            ConsumerGroupLag.Reply::partitions,
+            reply -> List.of(Long.toString(reply.total())),
+            ConsumerGroupLagCommand::layout);
 
     private final Clients clients;
 
     /** Creates the command for clusters reached through {@code clients}. */
-    public GroupLagCommand(Clients clients) {
+    public ConsumerGroupLagCommand(Clients clients) {
         this.clients = clients;
     }
 
@@ -53,18 +55,18 @@ public final class GroupLagCommand implements Command {
         return Description.of("group lag", "show the lag of a consumer group")
                 .details("Lag is the number of offsets between the committed offset and the end. A partition without a"
                         + " committed offset counts with all its records. -o name prints only the total.")
-                .arguments(GroupOptions.GROUP)
+                .arguments(ConsumerGroupOptions.GROUP)
                 .options(TOPICS, MAX)
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER, ExitCode.CONDITION_FALSE)
                 .example("takhin group lag billing", "per partition and in total")
                 .example("takhin group lag billing --max 1000", "for an alert: exit 10 when the lag is over 1000")
-                .output(GroupLag.Reply.class)
+                .output(ConsumerGroupLag.Reply.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var request = new GroupLag.Request(invocation.get(GroupOptions.GROUP), invocation.get(TOPICS));
+        var request = new ConsumerGroupLag.Request(invocation.get(ConsumerGroupOptions.GROUP), invocation.get(TOPICS));
         var reply = clients.call(invocation, AdminMethods.GROUP_LAG, request);
         invocation.print(VIEW, reply);
         var max = invocation.get(MAX);
@@ -76,7 +78,7 @@ public final class GroupLagCommand implements Command {
         }
     }
 
-    private static List<Block> layout(GroupLag.Reply reply, boolean wide) {
+    private static List<Block> layout(ConsumerGroupLag.Reply reply, boolean wide) {
         return List.of(
                 TABLE.grid(reply.partitions(), wide),
                 new Block.Line("consumer group " + reply.name() + " (" + reply.state() + ") lags by "

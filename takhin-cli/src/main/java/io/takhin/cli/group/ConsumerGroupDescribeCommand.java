@@ -12,10 +12,10 @@ import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
-import io.takhin.common.admin.group.GroupDescribe;
-import io.takhin.common.admin.group.GroupDescription.Assigned;
-import io.takhin.common.admin.group.GroupDescription.Member;
-import io.takhin.common.admin.group.GroupLag;
+import io.takhin.common.admin.group.ConsumerGroupDescribe;
+import io.takhin.common.admin.group.ConsumerGroupDescription.Assigned;
+import io.takhin.common.admin.group.ConsumerGroupDescription.Member;
+import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,22 +25,22 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code group describe}. */
-public final class GroupDescribeCommand implements Command {
+public final class ConsumerGroupDescribeCommand implements Command {
 
     private static final Table<Member> MEMBERS = new Table<Member>()
             .left("CLIENT", Member::client)
             .left("HOST", Member::host)
-            .left("READS", GroupDescribeCommand::reads)
+            .left("READS", ConsumerGroupDescribeCommand::reads)
             .wideLeft("MEMBER", Member::id)
             .wideLeft("INSTANCE", member -> Objects.requireNonNullElse(member.instance(), "-"));
 
-    private static final View<GroupDetails> VIEW =
-            View.of(group -> group.members().stream().map(Member::id).toList(), GroupDescribeCommand::layout);
+    private static final View<ConsumerGroupDetails> VIEW =
+            View.of(group -> group.members().stream().map(Member::id).toList(), ConsumerGroupDescribeCommand::layout);
 
     private final Clients clients;
 
     /** Creates the command for clusters reached through {@code clients}. */
-    public GroupDescribeCommand(Clients clients) {
+    public ConsumerGroupDescribeCommand(Clients clients) {
         this.clients = clients;
     }
 
@@ -49,28 +49,28 @@ public final class GroupDescribeCommand implements Command {
         return Description.of("group describe", "describe a consumer group, its members and its lag")
                 .details("Lag is the number of offsets between the committed offset and the end. -o name prints the"
                         + " members' ids.")
-                .arguments(GroupOptions.GROUP)
+                .arguments(ConsumerGroupOptions.GROUP)
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER)
                 .example("takhin group describe billing", "its members, and the lag of each partition")
                 .example("takhin group describe billing -o wide", "with the members' ids")
-                .output(GroupDetails.class)
+                .output(ConsumerGroupDetails.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var name = invocation.get(GroupOptions.GROUP);
+        var name = invocation.get(ConsumerGroupOptions.GROUP);
         var timeout = invocation.globals().timeoutOrDefault();
         try (var client = clients.open(invocation.globals())) {
-            var group = client.call(AdminMethods.GROUP_DESCRIBE, new GroupDescribe.Request(name), timeout);
-            invocation.print(VIEW, GroupDetails.of(group, lag(invocation, client, name)));
+            var group = client.call(AdminMethods.GROUP_DESCRIBE, new ConsumerGroupDescribe.Request(name), timeout);
+            invocation.print(VIEW, ConsumerGroupDetails.of(group, lag(invocation, client, name)));
         }
     }
 
     /** Empty if it is unknown: the members are shown also while a partition has no leader. */
-    private static Optional<GroupLag.Reply> lag(Invocation invocation, AdminClient client, String name) {
+    private static Optional<ConsumerGroupLag.Reply> lag(Invocation invocation, AdminClient client, String name) {
         try {
-            var request = new GroupLag.Request(name, List.of());
+            var request = new ConsumerGroupLag.Request(name, List.of());
             return Optional.of(client.call(
                     AdminMethods.GROUP_LAG, request, invocation.globals().timeoutOrDefault()));
         } catch (TakhinException e) {
@@ -79,7 +79,7 @@ public final class GroupDescribeCommand implements Command {
         }
     }
 
-    private static List<Block> layout(GroupDetails group, boolean wide) {
+    private static List<Block> layout(ConsumerGroupDetails group, boolean wide) {
         var blocks = new ArrayList<Block>();
         blocks.add(new Block.Fields(List.of(
                 new Field("Name", group.name()),
@@ -93,7 +93,7 @@ public final class GroupDescribeCommand implements Command {
             blocks.add(MEMBERS.grid(group.members(), wide));
         }
         if (!group.partitions().isEmpty()) {
-            blocks.add(GroupLagCommand.TABLE.grid(group.partitions(), wide));
+            blocks.add(ConsumerGroupLagCommand.TABLE.grid(group.partitions(), wide));
         }
         return blocks;
     }
@@ -101,7 +101,9 @@ public final class GroupDescribeCommand implements Command {
     private static String reads(Member member) {
         return member.assigned().isEmpty()
                 ? "nothing"
-                : member.assigned().stream().map(GroupDescribeCommand::reads).collect(Collectors.joining(" "));
+                : member.assigned().stream()
+                        .map(ConsumerGroupDescribeCommand::reads)
+                        .collect(Collectors.joining(" "));
     }
 
     private static String reads(Assigned assigned) {

@@ -10,10 +10,10 @@ import java.util.List;
  * @param wrapsAt number of data groups, after which the sequence continues with 0; 0 if it doesn't wrap
  * @param count number of partitions, 1 or more
  */
-record GroupSequence(int first, int wrapsAt, int count) {
+record DataGroupSequence(int first, int wrapsAt, int count) {
 
-    static List<GroupSequence> of(List<Integer> groups) {
-        var runs = new ArrayList<GroupSequence>();
+    static List<DataGroupSequence> of(List<Integer> groups) {
+        var runs = new ArrayList<DataGroupSequence>();
         int from = 0;
         while (from < groups.size()) {
             var run = longest(groups, from);
@@ -23,7 +23,7 @@ record GroupSequence(int first, int wrapsAt, int count) {
         return runs;
     }
 
-    private static GroupSequence longest(List<Integer> groups, int from) {
+    private static DataGroupSequence longest(List<Integer> groups, int from) {
         int wrapsAt = 0;
         int index = from + 1;
         for (; index < groups.size(); index++) {
@@ -37,7 +37,7 @@ record GroupSequence(int first, int wrapsAt, int count) {
                 break;
             }
         }
-        return new GroupSequence(groups.get(from), wrapsAt, index - from);
+        return new DataGroupSequence(groups.get(from), wrapsAt, index - from);
     }
 
     void addTo(List<Integer> groups) {

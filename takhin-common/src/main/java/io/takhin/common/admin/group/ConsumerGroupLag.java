@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Method group.lag. */
-public final class GroupLag {
+public final class ConsumerGroupLag {
 
-    private GroupLag() {}
+    private ConsumerGroupLag() {}
 
     public static long total(List<Partition> partitions) {
         return partitions.stream().mapToLong(Partition::lag).sum();

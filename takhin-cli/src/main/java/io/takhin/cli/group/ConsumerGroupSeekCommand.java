@@ -13,8 +13,8 @@ import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupSeek;
-import io.takhin.common.admin.group.GroupSeek.Moved;
+import io.takhin.common.admin.group.ConsumerGroupSeek;
+import io.takhin.common.admin.group.ConsumerGroupSeek.Moved;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.model.OffsetSpec;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** {@code group seek}. */
-public final class GroupSeekCommand implements Command {
+public final class ConsumerGroupSeekCommand implements Command {
 
     private static final Option<Function<InstantSource, OffsetSpec>> TO = Option.required(
             "--to",
@@ -32,7 +32,7 @@ public final class GroupSeekCommand implements Command {
             "the new offset: start, end, N, -N (before the end), -5m (before now) or a time",
             Values::offset);
     private static final Option<List<String>> TOPICS =
-            GroupOptions.topics("only this topic; repeatable (default: all topics with committed offsets)");
+            ConsumerGroupOptions.topics("only this topic; repeatable (default: all topics with committed offsets)");
     private static final Option<List<Integer>> PARTITIONS =
             Option.list("-p, --partition", "N", "only this partition; repeatable (default: all)", Values::count);
 
@@ -42,13 +42,13 @@ public final class GroupSeekCommand implements Command {
             .right("BEFORE", moved -> Objects.requireNonNullElse((Object) moved.before(), "-"))
             .right("AFTER", Moved::after);
 
-    private static final View<GroupSeek.Reply> VIEW =
-            new View<>(GroupSeek.Reply::partitions, reply -> List.of(reply.name()), GroupSeekCommand::layout);
+    private static final View<ConsumerGroupSeek.Reply> VIEW = new View<>(
+            ConsumerGroupSeek.Reply::partitions, reply -> List.of(reply.name()), ConsumerGroupSeekCommand::layout);
 
     private final Clients clients;
 
     /** Creates the command for clusters reached through {@code clients}. */
-    public GroupSeekCommand(Clients clients) {
+    public ConsumerGroupSeekCommand(Clients clients) {
         this.clients = clients;
     }
 
@@ -58,19 +58,19 @@ public final class GroupSeekCommand implements Command {
                 .details("Refused while the group has members, because they would not notice. An offset outside"
                         + " the existing records becomes the nearest one inside.")
                 .details("With -t a group that does not exist is created, so that its consumers start there.")
-                .arguments(GroupOptions.GROUP)
+                .arguments(ConsumerGroupOptions.GROUP)
                 .options(TO, TOPICS, PARTITIONS, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin group seek billing --to start --dry-run", "the lag if it read everything again")
                 .example("takhin group seek billing --to @2026-01-31T00:00:00Z -t orders", "one topic, from a time on")
-                .output(GroupSeek.Reply.class)
+                .output(ConsumerGroupSeek.Reply.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var request = new GroupSeek.Request(
-                invocation.get(GroupOptions.GROUP),
+        var request = new ConsumerGroupSeek.Request(
+                invocation.get(ConsumerGroupOptions.GROUP),
                 invocation.get(TOPICS),
                 invocation.get(PARTITIONS),
                 invocation.get(TO).apply(invocation.console().clock()),
@@ -78,7 +78,7 @@ public final class GroupSeekCommand implements Command {
         invocation.print(VIEW, clients.call(invocation, AdminMethods.GROUP_SEEK, request));
     }
 
-    private static List<Block> layout(GroupSeek.Reply reply, boolean wide) {
+    private static List<Block> layout(ConsumerGroupSeek.Reply reply, boolean wide) {
         long moved = reply.partitions().stream()
                 .filter(partition -> partition.before() == null || partition.before() != partition.after())
                 .count();

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A consumer group with its members.")
-public record GroupDescription(
+public record ConsumerGroupDescription(
         @Doc("Its name.") String name,
 
         @Doc("The protocol of its members: classic, or consumer (KIP-848).")

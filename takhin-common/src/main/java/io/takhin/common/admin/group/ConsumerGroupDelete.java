@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Method group.delete. */
-public final class GroupDelete {
+public final class ConsumerGroupDelete {
 
-    private GroupDelete() {}
+    private ConsumerGroupDelete() {}
 
     @Doc("The consumer groups to delete.")
     public record Request(

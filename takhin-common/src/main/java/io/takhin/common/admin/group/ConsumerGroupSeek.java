@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Method group.seek. */
-public final class GroupSeek {
+public final class ConsumerGroupSeek {
 
-    private GroupSeek() {}
+    private ConsumerGroupSeek() {}
 
     @Doc("The new committed offsets of a consumer group.")
     public record Request(

@@ -4,14 +4,14 @@ import io.takhin.common.json.Doc;
 import java.util.List;
 
 /** Method group.list. */
-public final class GroupList {
+public final class ConsumerGroupList {
 
-    private GroupList() {}
+    private ConsumerGroupList() {}
 
     @Doc("No parameters.")
     public record Request() {}
 
     @Doc("The consumer groups, by name.")
     public record Reply(
-            @Doc("The consumer groups, by name.") List<GroupSummary> groups) {}
+            @Doc("The consumer groups, by name.") List<ConsumerGroupSummary> groups) {}
 }

@@ -32,7 +32,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** One run as a member of a consumer group. An offset is committed only after its record was written. */
-public final class GroupConsumption {
+public final class ConsumerGroupConsumption {
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
@@ -43,7 +43,7 @@ public final class GroupConsumption {
     private static final int OUT_BYTES = 1 << 18;
 
     private final Invocation invocation;
-    private final GroupRequest request;
+    private final ConsumerGroupRequest request;
     private final RecordWriter writer;
     private final Commits commits;
     private final LongSupplier clock;
@@ -56,7 +56,7 @@ public final class GroupConsumption {
     /** When the last record arrived, or the group assigned partitions to this member. */
     private long lastNs;
 
-    private GroupConsumption(Invocation invocation, GroupRequest request, RecordWriter writer) {
+    private ConsumerGroupConsumption(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer) {
         this.invocation = invocation;
         this.request = request;
         this.writer = writer;
@@ -69,10 +69,10 @@ public final class GroupConsumption {
      *
      * @throws TakhinException if the group can't be joined or its offsets can't be committed
      */
-    public static void run(Invocation invocation, GroupRequest request, RecordWriter writer)
+    public static void run(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer)
             throws IOException, InterruptedException {
         LibraryLogs.disable();
-        var consumption = new GroupConsumption(invocation, request, writer);
+        var consumption = new ConsumerGroupConsumption(invocation, request, writer);
         try (var consumer =
                 new KafkaConsumer<>(configs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             try {
@@ -89,7 +89,7 @@ public final class GroupConsumption {
         }
     }
 
-    private static Map<String, Object> configs(GroupRequest request) {
+    private static Map<String, Object> configs(ConsumerGroupRequest request) {
         var configs = new HashMap<>(request.security());
         configs.put("bootstrap.servers", request.kafka());
         configs.put("group.id", request.group());
@@ -255,7 +255,7 @@ public final class GroupConsumption {
         commits.flushed();
     }
 
-    private static TakhinException translated(KafkaException e, GroupRequest request) {
+    private static TakhinException translated(KafkaException e, ConsumerGroupRequest request) {
         var code = e instanceof AuthenticationException
                 ? ErrorCode.UNAUTHENTICATED
                 : e instanceof AuthorizationException

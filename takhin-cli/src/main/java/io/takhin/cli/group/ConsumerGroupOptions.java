@@ -7,11 +7,11 @@ import io.takhin.cli.command.Values;
 import java.util.List;
 
 /** Options shared by the commands for consumer groups. */
-final class GroupOptions {
+final class ConsumerGroupOptions {
 
     static final Argument<String> GROUP = Argument.one("GROUP", "the group's name", Completes.GROUP, Values::text);
 
-    private GroupOptions() {}
+    private ConsumerGroupOptions() {}
 
     /** Topics by name. */
     static Option<List<String>> topics(String help) {

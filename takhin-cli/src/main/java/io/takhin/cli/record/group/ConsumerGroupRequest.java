@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param timeout stop after this time
  * @param manual whether each line of standard input commits a record
  */
-public record GroupRequest(
+public record ConsumerGroupRequest(
         String group,
         List<String> topics,
         List<String> kafka,

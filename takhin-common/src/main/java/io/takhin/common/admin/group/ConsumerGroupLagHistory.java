@@ -4,12 +4,12 @@ import io.takhin.common.json.Doc;
 import java.util.List;
 
 /** Method group.lag-history. */
-public final class GroupLagHistory {
+public final class ConsumerGroupLagHistory {
 
     /** In place of a lag that was not measured. */
     public static final long UNKNOWN = -1;
 
-    private GroupLagHistory() {}
+    private ConsumerGroupLagHistory() {}
 
     @Doc("The consumer group.")
     public record Request(

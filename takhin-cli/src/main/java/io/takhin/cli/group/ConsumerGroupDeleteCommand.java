@@ -14,27 +14,27 @@ import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupDelete;
-import io.takhin.common.admin.group.GroupDelete.Deleted;
+import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.group.ConsumerGroupDelete.Deleted;
 import io.takhin.common.admin.topic.Change;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** {@code group delete}. */
-public final class GroupDeleteCommand implements Command {
+public final class ConsumerGroupDeleteCommand implements Command {
 
     private static final Argument<List<String>> GROUPS =
             Argument.many("GROUP", "the groups' names", 1, Completes.GROUP, Values::text);
     private static final Option<Boolean> IF_EXISTS = Option.flag("--if-exists", "ignore groups that do not exist");
 
-    private static final View<GroupDelete.Reply> VIEW =
-            new View<>(GroupDelete.Reply::groups, GroupDeleteCommand::deleted, GroupDeleteCommand::layout);
+    private static final View<ConsumerGroupDelete.Reply> VIEW = new View<>(
+            ConsumerGroupDelete.Reply::groups, ConsumerGroupDeleteCommand::deleted, ConsumerGroupDeleteCommand::layout);
 
     private final Clients clients;
 
     /** Creates the command for clusters reached through {@code clients}. */
-    public GroupDeleteCommand(Clients clients) {
+    public ConsumerGroupDeleteCommand(Clients clients) {
         this.clients = clients;
     }
 
@@ -48,7 +48,7 @@ public final class GroupDeleteCommand implements Command {
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin group delete billing", "asks for confirmation")
                 .example("takhin group delete billing test --if-exists --yes", "in a script")
-                .output(GroupDelete.Reply.class)
+                .output(ConsumerGroupDelete.Reply.class)
                 .build();
     }
 
@@ -58,13 +58,13 @@ public final class GroupDeleteCommand implements Command {
                         dryRun -> call(invocation, dryRun),
                         _ -> call(invocation, false),
                         reply -> reply.groups().stream().map(Deleted::error).toList(),
-                        GroupDeleteCommand::question,
+                        ConsumerGroupDeleteCommand::question,
                         VIEW,
                         "group")
                 .run(invocation, invocation.get(DryRun.OPTION));
     }
 
-    private static Optional<String> question(GroupDelete.Reply plan) {
+    private static Optional<String> question(ConsumerGroupDelete.Reply plan) {
         var names = deleted(plan);
         return names.isEmpty()
                 ? Optional.empty()
@@ -72,19 +72,19 @@ public final class GroupDeleteCommand implements Command {
                         + " and the offsets");
     }
 
-    private GroupDelete.Reply call(Invocation invocation, boolean dryRun) {
-        var request = new GroupDelete.Request(invocation.get(GROUPS), invocation.get(IF_EXISTS), dryRun);
+    private ConsumerGroupDelete.Reply call(Invocation invocation, boolean dryRun) {
+        var request = new ConsumerGroupDelete.Request(invocation.get(GROUPS), invocation.get(IF_EXISTS), dryRun);
         return clients.call(invocation, AdminMethods.GROUP_DELETE, request);
     }
 
-    private static List<String> deleted(GroupDelete.Reply reply) {
+    private static List<String> deleted(ConsumerGroupDelete.Reply reply) {
         return reply.groups().stream()
                 .filter(group -> group.change() == Change.DELETED)
                 .map(Deleted::name)
                 .toList();
     }
 
-    private static List<Block> layout(GroupDelete.Reply reply, boolean wide) {
+    private static List<Block> layout(ConsumerGroupDelete.Reply reply, boolean wide) {
         return reply.groups().stream()
                 .map(group -> line(group, reply.dryRun()))
                 .<Block>map(Block.Line::new)

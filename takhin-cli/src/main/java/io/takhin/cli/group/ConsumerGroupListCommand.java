@@ -8,25 +8,26 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.group.GroupList;
-import io.takhin.common.admin.group.GroupSummary;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSummary;
 import java.io.IOException;
 
 /** {@code group list}. */
-public final class GroupListCommand implements Command {
+public final class ConsumerGroupListCommand implements Command {
 
-    private static final Table<GroupSummary> TABLE = new Table<GroupSummary>()
-            .left("NAME", GroupSummary::name)
-            .left("STATE", GroupSummary::state)
-            .left("PROTOCOL", GroupSummary::protocol)
-            .wideLeft("COORDINATOR", GroupSummary::coordinator);
+    private static final Table<ConsumerGroupSummary> TABLE = new Table<ConsumerGroupSummary>()
+            .left("NAME", ConsumerGroupSummary::name)
+            .left("STATE", ConsumerGroupSummary::state)
+            .left("PROTOCOL", ConsumerGroupSummary::protocol)
+            .wideLeft("COORDINATOR", ConsumerGroupSummary::coordinator);
 
-    private static final View<GroupList.Reply> VIEW = View.table(GroupList.Reply::groups, GroupSummary::name, TABLE);
+    private static final View<ConsumerGroupList.Reply> VIEW =
+            View.table(ConsumerGroupList.Reply::groups, ConsumerGroupSummary::name, TABLE);
 
     private final Clients clients;
 
     /** Creates the command for clusters reached through {@code clients}. */
-    public GroupListCommand(Clients clients) {
+    public ConsumerGroupListCommand(Clients clients) {
         this.clients = clients;
     }
 
@@ -39,12 +40,12 @@ public final class GroupListCommand implements Command {
                 .example(
                         "takhin group list -o json | jq -r '.groups[] | select(.state == \"Empty\").name'",
                         "groups without members")
-                .output(GroupList.Reply.class)
+                .output(ConsumerGroupList.Reply.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        invocation.print(VIEW, clients.call(invocation, AdminMethods.GROUP_LIST, new GroupList.Request()));
+        invocation.print(VIEW, clients.call(invocation, AdminMethods.GROUP_LIST, new ConsumerGroupList.Request()));
     }
 }

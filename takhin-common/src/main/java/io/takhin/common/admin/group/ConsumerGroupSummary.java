@@ -3,7 +3,7 @@ package io.takhin.common.admin.group;
 import io.takhin.common.json.Doc;
 
 @Doc("Summary of a consumer group.")
-public record GroupSummary(
+public record ConsumerGroupSummary(
         @Doc("Its name.") String name,
 
         @Doc("The protocol of its members: classic, or consumer (KIP-848).")

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** Section {@code groups}. */
 @Doc("Consumer groups of Kafka clients. Exceeding a limit returns Kafka's error code for it.")
-public record GroupsConfig(
+public record ConsumerGroupsConfig(
         @Limit("refused with GROUP_MAX_SIZE_REACHED")
         @Setting(value = "100000", min = "1", max = "2147483647")
         @Doc("Maximum number of members of a consumer group; others are refused with GROUP_MAX_SIZE_REACHED.")
