@@ -52,7 +52,6 @@ public final class Daemons implements AutoCloseable {
     }
 
     private void start(int id, Path data, String... more) throws IOException {
-
         // Several data groups, whatever the number of processors.
         var variables = new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
         variables.putAll(environment);
