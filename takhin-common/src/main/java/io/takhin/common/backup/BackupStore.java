@@ -96,7 +96,7 @@ public final class BackupStore {
                         times.isEmpty()
                                 ? "the backup of cluster " + clusterId + " has no metadata"
                                 : "the backup begins at " + Instant.ofEpochMilli(times.getFirst())));
-        return read(BackupKeys.metadata(clusterId, newest), BackupMetadata.class);
+        return read(BackupKeys.metadata(clusterId, newest), BackupMetadata.class, BackupMetadata.VERSION);
     }
 
     /** Until when each node has stored its partitions, in ms since the epoch, by its id. */
@@ -109,7 +109,7 @@ public final class BackupStore {
             if (key.substring(prefix.length()).matches("\\d{1,9}")) {
                 progress.put(
                         Integer.parseInt(key.substring(prefix.length())),
-                        read(key, BackupProgress.class).untilMs());
+                        read(key, BackupProgress.class, BackupProgress.VERSION).untilMs());
             }
         }
         return progress;
@@ -126,13 +126,22 @@ public final class BackupStore {
                 .min(Long::compare);
     }
 
-    private <R extends Record> R read(String key, Class<R> type) throws IOException {
+    /** What all versions of an object in JSON have. */
+    private record Versioned(int version) {}
+
+    private <R extends Record> R read(String key, Class<R> type, int version) throws IOException {
         var object = store.get(key);
         return named(key, () -> {
             var json = Sealed.read(key, ByteBuffer.wrap(object), secret);
             var bytes = new byte[json.remaining()];
             json.get(bytes);
             try {
+                int found = RecordJson.read(bytes, Versioned.class, RecordJson.Unknown.IGNORE).version;
+                if (found > version) {
+                    throw new TakhinException(
+                            AdminError.of(ErrorCode.BAD_DATA, "unsupported version " + found + " of the backup format")
+                                    .withHint("use the release of takhin that stored it, or a newer one"));
+                }
                 return RecordJson.read(bytes, type, RecordJson.Unknown.IGNORE);
             } catch (JsonFormatException e) {
                 throw new TakhinException(

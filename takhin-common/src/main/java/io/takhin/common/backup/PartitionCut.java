@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Selects the records that a partition had at a time, T. Knows no store: its caller passes the parts of
@@ -19,13 +20,19 @@ import java.util.TreeMap;
  * largest timestamp so far, as long as that is possible: a record was committed between the part's times.
  *
  * <p>A partition whose first history began after T was new then, or had no records yet. The copy at its beginning is
- * cut by the timestamps alone.
+ * cut by the timestamps alone. So is the copy of the next history, which continues a history that ended before T.
  */
 public final class PartitionCut {
 
     private final History history;
     private final long timeMs;
     private final NavigableMap<StoredRange, StoredObject> objects;
+
+    /** The history whose copy is cut by timestamps if it began after the time. */
+    private History copy;
+
+    /** The objects of that copy that continue {@link #objects}. */
+    private final List<StoredObject> following = new ArrayList<>();
 
     /** The highest first offset that the names of the objects show. Objects with earlier records may be deleted. */
     private final long shownStart;
@@ -40,6 +47,7 @@ public final class PartitionCut {
 
     private PartitionCut(History history, NavigableMap<StoredRange, StoredObject> stored, long timeMs) {
         this.history = history;
+        this.copy = history;
         this.timeMs = timeMs;
         var before = stored.keySet().stream()
                 .filter(range -> range.toMs() <= timeMs)
@@ -79,7 +87,26 @@ public final class PartitionCut {
                 // The first copy was interrupted: there is nothing better.
                 .or(() -> before.stream().findFirst())
                 .orElseGet(histories::firstEntry);
-        return Optional.of(new PartitionCut(chosen.getKey(), chosen.getValue(), timeMs));
+        var cut = new PartitionCut(chosen.getKey(), chosen.getValue(), timeMs);
+        if (chosen.getValue().keySet().stream().allMatch(range -> range.toMs() <= timeMs)) {
+            long end = chosen.getValue().keySet().stream().mapToLong(StoredRange::end).max().orElseThrow();
+            histories.entrySet().stream()
+                    .filter(next -> next.getKey().beganMs() > timeMs && isComplete(next.getKey(), next.getValue()))
+                    .findFirst()
+                    .filter(next -> next.getValue().firstKey().base() <= end)
+                    .ifPresent(next -> cut.continueWith(next.getKey(), next.getValue(), end));
+        }
+        return Optional.of(cut);
+    }
+
+    /** Adds the records of a later copy from an offset on. */
+    private void continueWith(History next, NavigableMap<StoredRange, StoredObject> stored, long from) {
+        copy = next;
+        stored.forEach((range, object) -> {
+            if (from < next.copied() && range.base() < next.copied() && range.end() > from) {
+                following.add(object);
+            }
+        });
     }
 
     /** Whether all records of the copy are there. */
@@ -96,7 +123,7 @@ public final class PartitionCut {
 
     /** The objects to read, in order. */
     public List<StoredObject> objects() {
-        return List.copyOf(objects.values());
+        return Stream.concat(objects.values().stream(), following.stream()).toList();
     }
 
     /** The history with these objects. */
@@ -177,7 +204,7 @@ public final class PartitionCut {
 
     /** A range whose times are those of its records, also if they were copied later. */
     private StoredRange timed(StoredRange range) {
-        return history.beganMs() > timeMs && range.base() < history.copied()
+        return copy.beganMs() > timeMs && range.fromMs() >= copy.beganMs() && range.base() < copy.copied()
                 ? new StoredRange(range.start(), range.base(), range.end(), 0, range.toMs())
                 : range;
     }

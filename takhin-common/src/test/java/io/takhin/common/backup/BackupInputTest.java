@@ -14,6 +14,7 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.common.snapshot.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -65,6 +66,22 @@ class BackupInputTest {
 
         assertEquals("[0, 1, 2, 3, 4, 5] 0-6", restored(300));
         assertEquals("[0, 1, 2, 3, 4] 0-5", restored(212));
+    }
+
+    @Test
+    void continuesAHistoryThatEndedBeforeTheTimeWithTheCopyOfTheNextOne() throws IOException {
+        // Given
+        put(FIRST, new StoredRange(0, 0, 2, 100, 100), at(0, 1), at(1, 1));
+        put(FIRST, new StoredRange(0, 2, 3, 100, 120), at(2, 110));
+        var compacted = new History(200, 5);
+        put(compacted, new StoredRange(0, 0, 5, 200, 200), at(1, 1), at(3, 130), at(4, 170));
+        put(compacted, new StoredRange(0, 5, 6, 200, 300), at(5, 1));
+
+        // Then
+        assertEquals("[0, 1, 2] 0-3", restored(129));
+        assertEquals("[0, 1, 2, 3] 0-4", restored(150));
+        assertEquals("[0, 1, 2, 3, 4] 0-5", restored(199));
+        assertEquals("[1, 3, 4] 0-5", restored(200));
     }
 
     @Test
@@ -171,6 +188,23 @@ class BackupInputTest {
         assertEquals(Optional.of(60L * minute), BackupStore.newest(Map.of(1, 62L * minute, 2, 60L * minute)));
         assertEquals(Optional.of(62L * minute), BackupStore.newest(Map.of(1, 62L * minute, 2, 40L * minute)));
         assertEquals(Optional.empty(), BackupStore.newest(Map.of()));
+    }
+
+    @Test
+    void refusesMetadataOfANewerVersion() {
+        // Given
+        var key = BackupKeys.metadata("c", 100);
+        var json = StandardCharsets.UTF_8.encode("{\"version\": 2, \"cluster\": 7}");
+        store.put(key, Sealed.write(key, List.of(json), Optional.empty()));
+
+        // When
+        var refused =
+                assertThrows(TakhinException.class, () -> new BackupStore(store, "c", Optional.empty()).metadata(100));
+
+        // Then
+        assertEquals(
+                "unsupported version 2 of the backup format (" + key + ")",
+                refused.error().message());
     }
 
     private static ByteBuffer at(long offset, long timestampMs) {
