@@ -96,6 +96,12 @@ final class PartitionBackup {
         if (!(context.log().status(id) instanceof Outcome.Done<PartitionStatus>(var status))) {
             return;
         }
+        if (!listed && status.highWatermark() > 0) {
+            list();
+            // With a new status: the former leader may have stored newer records meanwhile.
+            store(buffer);
+            return;
+        }
         long sizeBytes = status.sizeBytes();
         long nowMs = Math.max(beforeMs, context.clock().millis());
         if (status.highWatermark() > 0) {
@@ -134,14 +140,15 @@ final class PartitionBackup {
         }
     }
 
+    private void list() throws IOException {
+        var newest = Optional.ofNullable(objects().histories().lastEntry());
+        unjoined = newest.map(history -> history.getValue().size()).orElse(0);
+        stored = newest.map(StoredHistory::of).orElse(null);
+        listed = true;
+    }
+
     /** The history to continue: the newest one, or a new one. */
-    private StoredHistory current(PartitionStatus status, long nowMs) throws IOException {
-        if (!listed) {
-            var newest = Optional.ofNullable(objects().histories().lastEntry());
-            unjoined = newest.map(history -> history.getValue().size()).orElse(0);
-            stored = newest.map(StoredHistory::of).orElse(null);
-            listed = true;
-        }
+    private StoredHistory current(PartitionStatus status, long nowMs) {
         var found = Optional.ofNullable(stored);
         // A partition whose end is lower has lost records in a disaster.
         var usable = found.filter(known -> known.endsBefore(status.highWatermark())
