@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Backup implements AutoCloseable {
 
-    private static final long PASS_MS = 1000;
+    private static final Duration PASS = Duration.ofSeconds(1);
     private static final int BACKOFFS_MAX = 5;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -98,8 +99,9 @@ public final class Backup implements AutoCloseable {
     private void run() {
         try {
             int failures = 0;
-            long pauseMs;
+            long nextNanos;
             do {
+                nextNanos = System.nanoTime() + PASS.toNanos();
                 try {
                     pass();
                     meter.works();
@@ -107,9 +109,9 @@ public final class Backup implements AutoCloseable {
                 } catch (IOException | RuntimeException e) {
                     meter.fails(e);
                     failures = Math.min(failures + 1, BACKOFFS_MAX);
+                    nextNanos = System.nanoTime() + (PASS.toNanos() << failures);
                 }
-                pauseMs = PASS_MS << failures;
-            } while (!closing.await(pauseMs, TimeUnit.MILLISECONDS));
+            } while (!isClosedBefore(nextNanos));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -148,28 +150,40 @@ public final class Backup implements AutoCloseable {
         led = now;
     }
 
-    /** Stores the records of partitions that are due until one fails, those first that were tried least recently. */
+    /**
+     * Stores the records of partitions that are due until one fails, those first that were tried least recently. Their
+     * starts are spread over the pass: partitions tend to be due together, and a burst would delay producers.
+     */
     private void storeAll() throws IOException, InterruptedException {
         long nowNanos = System.nanoTime();
         var failed = new CountDownLatch(1);
-        var tasks = led.values().stream()
+        var due = led.values().stream()
                 .filter(partition -> partition.isDue(nowNanos))
                 .sorted(Comparator.comparingLong(partition -> partition.triedNanos() - nowNanos))
-                .map(partition -> (Callable<Void>) () -> {
-                    if (failed.getCount() > 0 && closing.getCount() > 0) {
-                        try {
-                            store(partition);
-                        } catch (IOException | RuntimeException e) {
-                            failed.countDown();
-                            throw e;
-                        }
-                    }
-                    return null;
-                })
                 .toList();
+        var tasks = new ArrayList<Callable<Void>>();
+        for (var partition : due) {
+            long startNanos = nowNanos + PASS.toNanos() * tasks.size() / due.size();
+            tasks.add(() -> {
+                if (failed.getCount() > 0 && !isClosedBefore(startNanos)) {
+                    try {
+                        store(partition);
+                    } catch (IOException | RuntimeException e) {
+                        failed.countDown();
+                        throw e;
+                    }
+                }
+                return null;
+            });
+        }
         for (var done : uploads.invokeAll(tasks)) {
             await(done);
         }
+    }
+
+    /** Waits until a time by {@link System#nanoTime}, or until the backup is closed. */
+    private boolean isClosedBefore(long nanos) throws InterruptedException {
+        return closing.await(nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     private void store(PartitionBackup partition) throws IOException {

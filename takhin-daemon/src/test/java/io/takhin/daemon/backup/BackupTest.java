@@ -34,8 +34,12 @@ class BackupTest {
     }
 
     private Backup start() {
-        var options =
-                new BackupOptions("memory", store, Optional.empty(), Duration.ofMillis(100), Duration.ofDays(1), 0);
+        return start(0);
+    }
+
+    private Backup start(long bytesPerSecond) {
+        var options = new BackupOptions(
+                "memory", store, Optional.empty(), Duration.ofMillis(100), Duration.ofDays(1), bytesPerSecond);
         return Backup.start(options, backend, new KafkaTopicConfigRules(Map.of()));
     }
 
@@ -52,6 +56,21 @@ class BackupTest {
             assertEquals(0, backup.metrics().pendingBytes());
             assertNull(backup.metrics().problem());
         }
+    }
+
+    @Test
+    void storesNoFasterThanItsBandwidthLimit() throws Exception {
+        // Given
+        Records.done(backend.append(partition, Records.durable(Records.batch("x".repeat(50_000)))));
+        long startNanos = System.nanoTime();
+
+        // When
+        try (var _ = start(100_000)) {
+            store.await(BackupKeys.node(CLUSTER, 1));
+        }
+
+        // Then
+        assertTrue(Duration.ofNanos(System.nanoTime() - startNanos).toMillis() >= 500);
     }
 
     @Test
