@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -17,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Clients that write numbers for some time, and remember when. One thread for each kind of write. */
-final class BackupLoad {
+/** Clients that write numbers until they are closed, and remember when. One thread for each kind of write. */
+final class BackupLoad implements AutoCloseable {
 
     static final int PARTITIONS = 3;
     static final String ORDERS = "orders";
@@ -32,9 +33,12 @@ final class BackupLoad {
 
     private static final int ABORTED = 4;
 
+    /** Between two writes of a client; bounds the memory of long runs. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Long.getLong("takhin.pause", 0));
+
     private final String bootstrap;
     private final CountDownLatch begun = new CountDownLatch(3);
-    private volatile long endMs = Long.MAX_VALUE;
+    private volatile boolean stopped;
     private final List<Thread> threads;
     private final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
@@ -85,7 +89,7 @@ final class BackupLoad {
 
     private void write() throws InterruptedException, ExecutionException, TimeoutException {
         try (var producer = producer(Map.of("linger.ms", "3"))) {
-            for (int n = 0; System.currentTimeMillis() < endMs; n++) {
+            for (int n = 0; !stopped; n++) {
                 int number = n;
                 long sentMs = System.currentTimeMillis();
                 records.put(number, new Write(sentMs, Long.MAX_VALUE));
@@ -98,6 +102,7 @@ final class BackupLoad {
                 if (n % 20 == 0) {
                     sent.get(30, TimeUnit.SECONDS);
                     begun(n);
+                    LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
         }
@@ -107,7 +112,8 @@ final class BackupLoad {
         try (var producer = producer(Map.of("transactional.id", "pairs"));
                 var group = consumer(COPIES)) {
             producer.initTransactions();
-            for (int n = 1; System.currentTimeMillis() < endMs; n++) {
+            for (int n = 1; !stopped; n++) {
+                LockSupport.parkNanos(PAUSE_NANOS);
                 long sentMs = System.currentTimeMillis();
                 transactions.put(n, new Write(sentMs, Long.MAX_VALUE));
                 producer.beginTransaction();
@@ -129,7 +135,8 @@ final class BackupLoad {
     private void commit() {
         try (var consumer = consumer(READERS)) {
             consumer.assign(List.of(new TopicPartition(ORDERS, 0)));
-            for (int n = 1; System.currentTimeMillis() < endMs; n++) {
+            for (int n = 1; !stopped; n++) {
+                LockSupport.parkNanos(PAUSE_NANOS);
                 long sentMs = System.currentTimeMillis();
                 commits.put(n, new Write(sentMs, Long.MAX_VALUE));
                 consumer.commitSync(offset(n));
@@ -160,19 +167,28 @@ final class BackupLoad {
         return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
     }
 
-    /**
-     * Lets all clients write for some time, and waits until everything is acknowledged. Returns when that time began.
-     */
-    long run(Duration time) throws InterruptedException {
-        boolean writing = begun.await(1, TimeUnit.MINUTES);
-        long fromMs = System.currentTimeMillis();
-        endMs = fromMs + time.toMillis();
-        for (var thread : threads) {
-            thread.join(time.toMillis() + TimeUnit.MINUTES.toMillis(1));
+    /** Waits until each client has written something. */
+    void awaitWrites() throws InterruptedException {
+        if (!begun.await(1, TimeUnit.MINUTES)) {
+            throw new AssertionError("a client does not write: " + failures);
         }
-        if (!writing || !failures.isEmpty()) {
+    }
+
+    /** Stops all clients, and waits until everything is acknowledged. */
+    @Override
+    public void close() {
+        stopped = true;
+        try {
+            for (var thread : threads) {
+                if (!thread.join(Duration.ofMinutes(1))) {
+                    throw new AssertionError(thread.getName() + " does not end");
+                }
+            }
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+        if (!failures.isEmpty()) {
             throw new AssertionError("a client failed: " + failures);
         }
-        return fromMs;
     }
 }

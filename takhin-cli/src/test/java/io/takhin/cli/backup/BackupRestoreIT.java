@@ -1,11 +1,14 @@
 package io.takhin.cli.backup;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.backup.BackupLoad.Write;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
@@ -16,8 +19,11 @@ import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.testing.S3Server;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +44,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -46,11 +53,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class BackupRestoreIT {
 
+    /** The number of restores for each period. */
     private static final int RESTORES = Integer.getInteger("takhin.restores", 2);
+
     private static final int TIMES = Integer.getInteger("takhin.times", 100);
     private static final int NODES = Integer.getInteger("takhin.nodes", 1);
+
+    /** How long clients write after each fault, or in all if there is one node. */
     private static final int LOAD_SECONDS = Integer.getInteger("takhin.load", 10);
-    /** How long the store is away in the middle of the load, if there are several nodes. */
+
+    /** How long the store is away, if there are several nodes. */
     private static final int AWAY_SECONDS = Integer.getInteger("takhin.away", 20);
 
     private static final long SEED = Long.getLong("takhin.seed", System.nanoTime());
@@ -64,6 +76,9 @@ class BackupRestoreIT {
 
     private final Daemons daemons = new Daemons();
     private final Random random = new Random(SEED);
+
+    /** A fault and the writes after it; times are in ms since the epoch. */
+    private record Period(String fault, long fromMs, long toMs) {}
 
     @Test
     void restoresWhatWasAcknowledgedAtATime() throws Exception {
@@ -79,14 +94,15 @@ class BackupRestoreIT {
             daemons.startVoters(directory, IntStream.rangeClosed(1, NODES).toArray());
             run(1, "topic", "create", BackupLoad.ORDERS, BackupLoad.PAIRS, "--partitions", "3");
             var load = new BackupLoad(daemons.kafka(1));
-            var faults = Thread.ofPlatform().name("faults").start(() -> disturb(store));
-            long fromMs = load.run(Duration.ofSeconds(LOAD_SECONDS));
-            faults.join();
-            long toMs = System.currentTimeMillis();
-            awaitBackup(url, toMs);
+            List<Period> periods;
+            try (load) {
+                load.awaitWrites();
+                periods = NODES < 3 ? List.of(period("no fault", () -> {})) : disturb(store);
+            }
+            awaitBackup(url, System.currentTimeMillis());
             run(1, "backup", "verify", url);
             for (int i = 0; i < TIMES; i++) {
-                long timeMs = time(load, fromMs, toMs);
+                long timeMs = time(load, periods.get(i % periods.size()));
                 var partitions = CommittedTopic.read(url, BackupLoad.PAIRS, timeMs);
                 assertEquals(1, Set.copyOf(partitions).size(), () -> "not whole at " + timeMs + ": " + partitions);
                 requireState(
@@ -99,9 +115,11 @@ class BackupRestoreIT {
             daemons.close();
             daemons.environment(Map.of());
 
-            for (int node = 10; node < 10 + RESTORES; node++) {
+            for (int node = 10; node < 10 + RESTORES * periods.size(); node++) {
                 // When
-                long timeMs = time(load, fromMs, toMs);
+                var period = periods.get(node % periods.size());
+                System.out.println(period);
+                long timeMs = time(load, period);
                 var data = directory.resolve("restored-" + node);
                 var to = Instant.ofEpochMilli(timeMs).toString();
                 var id = String.valueOf(node);
@@ -131,27 +149,140 @@ class BackupRestoreIT {
         }
     }
 
-    /** In a cluster: the store is away, uploads are cut, the leader is killed, and a node loses its disk. */
-    private void disturb(S3Server store) {
-        if (NODES < 3) {
-            return;
-        }
-        try {
-            store.fail(S3Server.Fault.DOWN);
-            var _ = new CountDownLatch(1).await(AWAY_SECONDS, TimeUnit.SECONDS);
-            store.heal();
-            run(1, "leader", "transfer", "2");
+    /** The faults of a cluster, one after the other. */
+    private List<Period> disturb(S3Server store) throws InterruptedException {
+        return List.of(
+                period("store away", () -> {
+                    store.fail(S3Server.Fault.DOWN);
+                    pass(AWAY_SECONDS);
+                    assertEquals(ExitCode.CONDITION_FALSE, daemons.cli(1).run("backup", "status"));
+                    store.heal();
+                }),
+                period("uploads cut", () -> {
+                    store.fail(S3Server.Fault.CUT_UPLOADS);
+                    pass(LOAD_SECONDS);
+                    store.fail(10, S3Server.Fault.LOST_ANSWERS);
+                }),
+                period("leader killed, with old lists", () -> {
+                    store.fail(S3Server.Fault.OLD_LISTS);
+                    run(1, "leader", "transfer", "2");
+                    pass(LOAD_SECONDS);
+                    daemons.kill(2);
+                    daemons.startRestored(2, directory.resolve("node-2"));
+                    store.heal();
+                }),
+                period("leader wiped", () -> {
+                    run(1, "leader", "transfer", "3");
+                    pass(LOAD_SECONDS);
+                    daemons.kill(3);
+                    run(1, "wait", "leader", "--timeout", "2m");
+                    run(1, "remove-server", "3", "--yes", "--timeout", "2m");
+                    daemons.startNewcomer(3, directory.resolve("node-3-empty"));
+                    run(1, "add-voter", "3", daemons.raft(3), "--timeout", "2m");
+                    run(1, "leader", "transfer", "3");
+                }));
+    }
+
+    private static Period period(String name, Executable fault) throws InterruptedException {
+        long fromMs = System.currentTimeMillis();
+        assertDoesNotThrow(fault, name);
+        pass(LOAD_SECONDS);
+        return new Period(name, fromMs, System.currentTimeMillis());
+    }
+
+    /** Lets the clients write. */
+    private static void pass(int seconds) throws InterruptedException {
+        var _ = new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void continuesTheRestoreOfAnEncryptedBackupAndAddsNodes() throws Exception {
+        try (daemons) {
+            // Given
+            var store = Files.createDirectory(directory.resolve("backup"));
+            var url = store.toUri().toString();
+            var key = secret("backup.key", "0f".repeat(32));
+            daemons.environment(
+                    Map.of("TAKHIN_BACKUP_URL", url, "TAKHIN_BACKUP_INTERVAL", "1s", "TAKHIN_BACKUP_KEY_FILE", key));
+            daemons.startVoters(directory, 1);
+            run(1, "topic", "create", "orders", "--partitions", "2");
+            var lines = "order 1\norder 2\n";
+            for (var partition : List.of("0", "1")) {
+                assertEquals(ExitCode.OK, daemons.cli(1).in(lines).run("produce", "orders", "--partition", partition));
+            }
+            long timeMs = System.currentTimeMillis();
+            awaitBackup(url, timeMs, "--key-file", key);
+            daemons.close();
+            daemons.environment(Map.of());
+            var data = directory.resolve("restored");
+            var to = Instant.ofEpochMilli(timeMs).toString();
+            var restore = new ArrayList<>(List.of("backup", "restore", url, "--to", to, "--id", "2"));
+            restore.addAll(List.of("--data-dir", data.toString(), "--raft", daemons.raft(2)));
+
+            // Then
+            for (var object : files(store)) {
+                assertFalse(
+                        Files.readString(object, StandardCharsets.ISO_8859_1).contains("order"), object::toString);
+            }
+            assertEquals(ExitCode.USAGE, daemons.cli(2).run(restore.toArray(String[]::new)));
+
+            // When
+            restore.addAll(List.of("--key-file", key));
+            killBeforeReading(files(store).getLast(), restore, data);
+            run(2, restore.toArray(String[]::new));
+            daemons.startRestored(2, data);
+            for (int node : List.of(3, 4)) {
+                daemons.startNewcomer(node, directory.resolve("node-" + node));
+                run(2, "add-voter", String.valueOf(node), daemons.raft(node), "--timeout", "2m");
+            }
             daemons.kill(2);
-            store.fail(10, S3Server.Fault.CUT_UPLOADS, S3Server.Fault.LOST_ANSWERS);
-            daemons.startRestored(2, directory.resolve("node-2"));
-            run(1, "remove-server", "3", "--yes");
-            daemons.kill(3);
-            var empty = directory.resolve("node-3-empty");
-            daemons.startNewcomer(3, empty);
-            run(1, "add-voter", "3", daemons.raft(3), "--timeout", "2m");
-        } catch (InterruptedException | IOException e) {
-            throw new AssertionError(e);
+
+            // Then
+            run(4, "wait", "leader", "--timeout", "2m");
+            assertEquals(lines + lines, run(4, "consume", "orders", "--to", "end", "--timeout", "2m"));
         }
+    }
+
+    /** Kills a restore that has written records and waits for an object. */
+    private void killBeforeReading(Path object, List<String> restore, Path data) throws Exception {
+        var aside = Files.move(object, directory.resolve("aside"));
+        assertEquals(0, new ProcessBuilder("mkfifo", object.toString()).start().waitFor());
+        var process = new ProcessBuilder(ProgramCommand.of(restore)).start();
+        try {
+            long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+            while (!hasRecords(data)) {
+                assertFalse(process.waitFor(100, TimeUnit.MILLISECONDS), "the restore has ended");
+                assertTrue(System.nanoTime() - deadline < 0, "the restore writes no records");
+            }
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+        Files.move(aside, object, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static boolean hasRecords(Path data) throws IOException {
+        try {
+            return Files.exists(data)
+                    && files(data).stream()
+                            .anyMatch(file -> file.toString().endsWith(".log")
+                                    && file.toFile().length() > 0);
+        } catch (UncheckedIOException e) {
+            // A temporary file was renamed meanwhile.
+            return false;
+        }
+    }
+
+    private static List<Path> files(Path directory) throws IOException {
+        try (var all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    /** Writes a file that only its owner can read, and returns its path. */
+    private String secret(String name, String text) throws IOException {
+        var file = Files.writeString(directory.resolve(name), text);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"))
+                .toString();
     }
 
     @Test
@@ -159,13 +290,12 @@ class BackupRestoreIT {
         try (daemons) {
             // Given
             var url = Files.createDirectory(directory.resolve("backup")).toUri().toString();
-            var password = Files.writeString(directory.resolve("shop.password"), PASSWORD);
-            Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
+            var password = secret("shop.password", PASSWORD);
             daemons.environment(Map.of("TAKHIN_BACKUP_URL", url, "TAKHIN_BACKUP_INTERVAL", "1s"));
             daemons.startVoters(directory, 1);
             var root = directory.resolve("node-1");
             runAsRoot(root, "topic", "create", "orders", "secrets");
-            runAsRoot(root, "user", "create", "shop", "--password-file", password.toString());
+            runAsRoot(root, "user", "create", "shop", "--password-file", password);
             runAsRoot(root, "acl", "allow", "shop", "read", "orders");
             runAsRoot(root, "security", "close", "--yes");
             awaitBackup(url, System.currentTimeMillis());
@@ -204,9 +334,9 @@ class BackupRestoreIT {
     }
 
     /** A time at which a transaction was open. */
-    private long time(BackupLoad load, long fromMs, long toMs) {
+    private long time(BackupLoad load, Period period) {
         var open = load.transactions.values().stream()
-                .filter(write -> write.sentMs() >= fromMs && write.ackedMs() <= toMs)
+                .filter(write -> write.sentMs() >= period.fromMs && write.ackedMs() <= period.toMs)
                 .toList();
         var chosen = open.get(random.nextInt(open.size()));
         return random.nextLong(chosen.sentMs(), chosen.ackedMs() + 1);
@@ -292,13 +422,15 @@ class BackupRestoreIT {
     }
 
     /** Waits until everything before a time is stored. */
-    private void awaitBackup(String url, long timeMs) throws InterruptedException {
+    private void awaitBackup(String url, long timeMs, String... options) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        var list = Stream.concat(Stream.of("backup", "list", url, "-o", "json"), Stream.of(options))
+                .toArray(String[]::new);
         long storedMs = 0;
         while (storedMs < timeMs) {
             assertTrue(System.nanoTime() < deadline, "the backup is stored until " + storedMs + ", not " + timeMs);
             var _ = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
-            var newest = NEWEST.matcher(run(1, "backup", "list", url, "-o", "json"));
+            var newest = NEWEST.matcher(run(1, list));
             assertTrue(newest.find());
             storedMs = Long.parseLong(newest.group(1));
         }
