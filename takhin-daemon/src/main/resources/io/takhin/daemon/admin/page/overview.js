@@ -5,7 +5,7 @@ import { bytes, clock, count, micros, number, printable } from './format.js';
 import { merged, Series, slots } from './history.js';
 import { Facts, Heading, Missing, Name, Section, Silent } from './parts.js';
 import { Plots } from './plot.js';
-import { POLL_MS, settled, usePoll } from './poll.js';
+import { settled, usePoll } from './poll.js';
 import { Table } from './table.js';
 
 const { h } = preact;
@@ -148,7 +148,7 @@ export function Overview() {
   const { cluster, health, lost } = useCluster();
   const members = usePoll('members', readMembers);
   const leaders = usePoll('leaders', signal => call('leader.show', {}, { signal }));
-  const history = usePoll('history', readHistory, () => 2 * POLL_MS);
+  const history = usePoll('history', readHistory);
   return [
     h(Heading, { words: ['health'] }, 'Overview'),
     h(Health, { health, cluster }),

@@ -3,7 +3,7 @@ import { change, pause, when } from './cluster.js';
 
 const { useEffect, useReducer } = preactHooks;
 
-export const POLL_MS = 5_000;
+const POLL_MS = 5_000;
 const POLL_MAX_MS = 60_000;
 const REFUSED_MS = 60_000;
 const RETRY_MS = 1_000;
@@ -28,9 +28,15 @@ export const settled = (...readings) => readings.every(({ atMs, problem }) => at
 /** The time between two calls, so that long lists cost no more than short ones: 1 s for each 100 entries. */
 const interval = entries => Math.min(POLL_MAX_MS, Math.max(POLL_MS, entries * 10));
 
+/** Rounds a wait so that it ends at a multiple of the interval: all parts of a view change together, and the node wakes once. */
+function aligned(ms) {
+  const now = Date.now();
+  return Math.round((now + ms) / POLL_MS) * POLL_MS - now;
+}
+
 function waitMs({ data, problem }, entries) {
   if (problem) return problem.refused ? REFUSED_MS : POLL_MS;
-  return data ? interval(entries(data)) : RETRY_MS;
+  return data ? aligned(interval(entries(data))) : RETRY_MS;
 }
 
 /** Forgets all data, after a login or logout. */
