@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchHandler implements Streams.StreamHandler {
 
-    private static final long POLL_INTERVAL_MS = 500;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration LEADERSHIP_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterReports states;
@@ -39,8 +39,8 @@ final class WatchHandler implements Streams.StreamHandler {
     /** Guarded by {@code this}. */
     private @Nullable State last;
 
-    /** The cluster as all streams report it until the metadata changes, or for {@link #POLL_INTERVAL_MS}. */
-    private record State(MetadataImage metadata, ClusterInfo info, Health health, long readNanos) {}
+    /** The cluster as all streams report it until the metadata changes, or the next poll begins. */
+    private record State(MetadataImage metadata, ClusterInfo info, Health health, long poll) {}
 
     WatchHandler(ClusterReports states, ClusterState backend, BytePool memory) {
         this.states = states;
@@ -69,7 +69,9 @@ final class WatchHandler implements Streams.StreamHandler {
                     sent = now;
                     lastSentNanos = System.nanoTime();
                 }
-                if (changed.tryAcquire(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+                // All streams poll at the same time: waking a thread costs more than its work.
+                if (changed.tryAcquire(
+                        POLL_NANOS - Math.floorMod(System.nanoTime(), POLL_NANOS), TimeUnit.NANOSECONDS)) {
                     changed.drainPermits();
                 }
             }
@@ -99,13 +101,10 @@ final class WatchHandler implements Streams.StreamHandler {
 
     private synchronized State state(boolean reread) {
         var metadata = backend.metadata();
-        long now = System.nanoTime();
+        long poll = Math.floorDiv(System.nanoTime(), POLL_NANOS);
         var known = last;
-        if (reread
-                || known == null
-                || now - known.readNanos >= TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS)
-                || !metadata.equals(known.metadata)) {
-            known = new State(metadata, states.info(), states.health(), now);
+        if (reread || known == null || poll != known.poll || !metadata.equals(known.metadata)) {
+            known = new State(metadata, states.info(), states.health(), poll);
             last = known;
         }
         return known;
