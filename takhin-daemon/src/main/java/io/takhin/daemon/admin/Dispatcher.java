@@ -182,7 +182,14 @@ final class Dispatcher implements HttpHandler {
             // Not by the path, of which clients can choose any number.
             var method = route.method().name();
             long reserved = replies.reserve(method, arrival);
-            var reply = node.isPresent() && node.getAsInt() != state.cluster().nodeId()
+            boolean forwarded =
+                    node.isPresent() && node.getAsInt() != state.cluster().nodeId();
+            if (forwarded && permits.showsEverything()) {
+                var json = forwarding.askForJson(node.getAsInt(), route.method(), request, call);
+                exchange.respond(200, JSON, replies.counted(method, json, reserved, arrival));
+                return;
+            }
+            var reply = forwarded
                     ? forwarding.ask(node.getAsInt(), route.method(), request, call)
                     : handled(route, request, call);
             if (route.method().kind() == AdminMethod.Kind.CHANGE) {

@@ -51,6 +51,11 @@ record NodeForwarding(Supplier<Backend> backend, Routes routes) {
 
     /** Sends a request to a node and returns its reply. */
     <Q extends Record, R extends Record> R ask(int node, AdminMethod<Q, R> method, Q request, Call call) {
+        return parsed(node, askForJson(node, method, request, call), method.reply());
+    }
+
+    /** Sends a request to a node and returns its reply as the node wrote it. */
+    <Q extends Record> byte[] askForJson(int node, AdminMethod<Q, ?> method, Q request, Call call) {
         var json = RecordJson.toBytes(request);
         var path = method.path().getBytes(StandardCharsets.US_ASCII);
         var frame = ByteBuffer.allocate(path.length + 1 + json.length)
@@ -62,11 +67,15 @@ record NodeForwarding(Supplier<Backend> backend, Routes routes) {
         var content = new byte[answer.remaining() - 1];
         byte kind = answer.get();
         answer.get(content);
+        if (kind != REPLY) {
+            throw new TakhinException(parsed(node, content, AdminError.class));
+        }
+        return content;
+    }
+
+    private static <R> R parsed(int node, byte[] json, Class<R> type) {
         try {
-            if (kind == REPLY) {
-                return RecordJson.read(content, method.reply(), RecordJson.Unknown.IGNORE);
-            }
-            throw new TakhinException(RecordJson.read(content, AdminError.class, RecordJson.Unknown.IGNORE));
+            return RecordJson.read(json, type, RecordJson.Unknown.IGNORE);
         } catch (JsonFormatException e) {
             throw TakhinException.of(
                     ErrorCode.INTERNAL, "node " + node + " sent an invalid reply: " + e.getMessage(), e);

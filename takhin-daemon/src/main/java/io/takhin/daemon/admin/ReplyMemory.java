@@ -1,6 +1,7 @@
 package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.net.BytePool;
@@ -68,6 +69,28 @@ final class ReplyMemory {
                 throw interrupted;
             }
             throw e;
+        }
+    }
+
+    /** Reserves the memory of a reply that another node has written, and returns it. */
+    byte[] counted(String method, byte[] json, long reserved, BytePool.Arrival memory) throws InterruptedIOException {
+        long missing = (long) json.length * BUFFER_FACTOR - Math.max(reserved, SMALL_BYTES);
+        if (missing > 0) {
+            add(missing, memory);
+        }
+        built(method, json.length);
+        return json;
+    }
+
+    private static void add(long bytes, BytePool.Arrival memory) throws InterruptedIOException {
+        try {
+            if (!memory.add(bytes, TIMEOUT)) {
+                throw TakhinException.of(
+                        ErrorCode.OVERLOADED, "timed out after " + TIMEOUT.toSeconds() + "s waiting for memory");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for memory");
         }
     }
 

@@ -86,6 +86,11 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
         return shows(ResourceType.TOPIC, topic);
     }
 
+    /** Whether no permissions are checked, so that replies need no filter. */
+    public boolean showsEverything() {
+        return !access.active();
+    }
+
     /** Whether a resource is visible in lists. */
     public boolean shows(ResourceType type, String name) {
         return !access.active() || access.shows(caller, Operation.DESCRIBE, type, name);
