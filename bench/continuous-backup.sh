@@ -1,35 +1,57 @@
 #!/usr/bin/env bash
-# What a continuous backup costs: processor time of three nodes and the 99th percentile of acknowledgements, with and without it, under the same load.
-#   continuous-backup.sh [MB_PER_SECOND] [SECONDS] [PORT]     default: 20 MB/s for 120 s in each case, ports from 27000
+# What a continuous backup costs under a steady load: processor time, and the time until records are acknowledged.
+#   continuous-backup.sh [STORE] [ROUNDS] [MB_PER_SECOND] [PORT]     default: memory, 26 rounds of 40 s, 25 MB/s (20.5 GB), ports from 27000
+# Two clusters of three nodes get the load in turn: 30 s the one with a backup, 10 s the one without. STORE is one of:
+#   memory   a directory in /dev/shm, in place of a store on another machine; records are deleted there after a minute
+#   disk     a directory on the disk of the nodes, whose syncs then compete with theirs
+#   a URL    for instance s3://bucket/prefix?endpoint=http://127.0.0.1:9000
+# With TAKHIN_BACKUP_KEY_FILE the backup is encrypted.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
-speed=${1:-20} seconds=${2:-120} port=${3:-27000}
+url=${1:-memory} rounds=${2:-26} speed=${3:-25} port=${4:-27000}
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
+compile Alternating
+memory=$(mktemp -d /dev/shm/takhin-bench.XXXXXX)
+others=()
+trap 'takhin_pids+=("${others[@]}"); end_clusters; rm -rf "$memory"' EXIT
 mkdir "$bench_dir/store"
+case $url in
+memory) url=file://$memory ;;
+disk) url=file://$bench_dir/store ;;
+esac
 
-load() { # SECONDS
-  kafka_class -Xmx256m org.apache.kafka.tools.ProducerPerformance --topic load --record-size 1000 --throughput $((speed * 1000)) \
-    --num-records $((speed * 1000 * $1)) --bootstrap-server "$takhin_bootstrap" --command-property acks=all batch.size=65536 linger.ms=5 \
-    2>>"$bench_dir/load.log" | tail -n 1
+start() { # PORT URL
+  TAKHIN_BACKUP_URL=$2 TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL=10s start_takhin "$1"
+  "$takhin" wait ready --timeout 2m -q >/dev/null
+  "$takhin" topic create load --partitions 6 -c segment.bytes=$((64 << 20)) -c retention.bytes=$((64 << 20)) >/dev/null
 }
 
-printf '%-8s %12s %8s %8s\n' backup cpu_%/node p50_ms p99_ms
-for url in '' "file://$bench_dir/store"; do
-  TAKHIN_BACKUP_URL=$url start_takhin "$port"
-  "$takhin" wait ready --timeout 2m >/dev/null
-  "$takhin" topic create load --partitions 6 >/dev/null
-  (load 20) >/dev/null
-  cpu=$(cpu_of "${takhin_pids[@]}")
-  line=$(load "$seconds")
-  cpu=$(($(cpu_of "${takhin_pids[@]}") - cpu))
-  awk -v name="${url:+with}" -v cpu="$cpu" -v ms=$((seconds * 1000)) -v line="$line" 'BEGIN {
-    match(line, /[0-9]+ ms 50th/); p50 = substr(line, RSTART, RLENGTH - 8)
-    match(line, /[0-9]+ ms 99th/); p99 = substr(line, RSTART, RLENGTH - 8)
-    printf "%-8s %12.1f %8s %8s\n", name == "" ? "without" : name, cpu / ms / 3 * 100, p50, p99 }'
-  [[ -z $url ]] || "$takhin" backup status
-  stop_clusters
-  port=$((port + 100))
+# The processor time of the backup threads of all nodes, in ms.
+backup_ms() {
+  local pid
+  for pid in "${takhin_pids[@]}"; do cat /proc/"$pid"/task/*/stat 2>/dev/null || true; done |
+    awk '/\(takhin-backup/{sub(/.*\) /, ""); ms += ($12 + $13) * 10} END{print ms + 0}'
+}
+
+start "$port" ''
+others=("${takhin_pids[@]}") without=$takhin_bootstrap
+start $((port + 100)) "$url"
+
+mkfifo "$bench_dir/lines"
+kafka_class -Xms1g -Xmx1g -cp "$bench_dir/classes:$kafka_lib/*" Alternating load "$speed" "$rounds" \
+  'with a backup' "$takhin_bootstrap" "${takhin_pids[*]}" 'without' "$without" "${others[*]}" >"$bench_dir/lines" 2>"$bench_dir/load.log" &
+others+=($!)
+exec 3<"$bench_dir/lines"
+read -ru 3 || die "the load generator failed: $(tail "$bench_dir/load.log")"
+before=$(backup_ms)
+until read -ru 3 -t 10 line; do
+  (($? > 128)) || die "the load generator failed: $(tail "$bench_dir/load.log")"
+  find "$memory" -path '*/records/*' -type f -mmin +1 -delete
 done
+echo "$line"
+cat <&3
+awk -v ms=$(($(backup_ms) - before)) -v seconds=$((rounds * 30)) 'BEGIN { printf "backup threads, %% of a core: %.1f\n", ms / seconds / 10 }'
+"$takhin" backup status

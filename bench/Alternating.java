@@ -1,0 +1,133 @@
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * Writes records of 1,000 bytes at a steady rate to two clusters in turn, so that both see the same changes of the
+ * machine's speed: {@code Alternating TOPIC MB_PER_SECOND ROUNDS NAME BOOTSTRAP PIDS NAME BOOTSTRAP PIDS}. A round has
+ * three windows of 10 s for the first cluster and one for the second. Prints an empty line after the warm-up, and at the
+ * end the times until records were acknowledged and the processor time of the nodes.
+ */
+final class Alternating {
+    private static final int WINDOW_SECONDS = 10;
+    private static final int WARM_UP_SECONDS = 40;
+
+    /** The beginning of each window is not counted, because the other cluster may still be busy. */
+    private static final int SKIPPED_SECONDS = 2;
+
+    private static final AtomicReference<Exception> FAILED = new AtomicReference<>();
+
+    private final String name;
+    private final KafkaProducer<byte[], byte[]> producer;
+    private final List<ProcessHandle> nodes;
+    private final ProducerRecord<byte[], byte[]> message;
+    private final int rate;
+    private final List<int[]> windows = new ArrayList<>();
+    private long busiestMs;
+    private long allMs;
+
+    private Alternating(String[] words, int at) {
+        var value = new byte[1000];
+        new Random(1).nextBytes(value);
+        this.message = new ProducerRecord<>(words[0], value);
+        this.rate = Integer.parseInt(words[1]) * 1000;
+        this.name = words[at];
+        var settings = Map.<String, Object>of(
+                "bootstrap.servers", words[at + 1], "acks", "all", "batch.size", 65536, "linger.ms", 5);
+        this.producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        this.nodes = Arrays.stream(words[at + 2].split(" "))
+                .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+                .toList();
+    }
+
+    public static void main(String[] words) {
+        var first = new Alternating(words, 3);
+        var second = new Alternating(words, 6);
+        first.write(WARM_UP_SECONDS);
+        second.write(WARM_UP_SECONDS);
+        System.out.println();
+        for (int round = 0; round < Integer.parseInt(words[2]); round++) {
+            List.of(first, first, first, second).forEach(Alternating::measure);
+        }
+        first.producer.close();
+        second.producer.close();
+        if (FAILED.get() != null) {
+            throw new IllegalStateException(FAILED.get());
+        }
+        System.out.println(first.report() + second.report());
+    }
+
+    /** Returns the times in µs, which are complete once the producer is closed. */
+    private int[] write(int seconds) {
+        var micros = new int[rate * seconds];
+        long start = System.nanoTime();
+        for (int i = 0; i < micros.length; i++) {
+            int n = i;
+            long due = start + TimeUnit.MILLISECONDS.toNanos(n * 1000L / rate);
+            while (System.nanoTime() < due) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+            producer.send(message, (_, failure) -> {
+                // Measured from the scheduled time, so that a stall counts for all delayed records.
+                micros[n] = (int) ((System.nanoTime() - due) / 1000);
+                if (failure != null) {
+                    FAILED.set(failure);
+                }
+            });
+        }
+        return micros;
+    }
+
+    private void measure() {
+        write(SKIPPED_SECONDS);
+        long[] used = usedMs();
+        windows.add(write(WINDOW_SECONDS - SKIPPED_SECONDS));
+        long[] after = usedMs();
+        Arrays.setAll(used, i -> after[i] - used[i]);
+        busiestMs += Arrays.stream(used).max().orElseThrow();
+        allMs += Arrays.stream(used).sum();
+    }
+
+    private long[] usedMs() {
+        return nodes.stream()
+                .mapToLong(node -> node.info().totalCpuDuration().orElseThrow().toMillis())
+                .toArray();
+    }
+
+    private String report() {
+        int[] all = windows.stream().flatMapToInt(Arrays::stream).toArray();
+        int[] p99s = windows.stream().mapToInt(window -> percentile(window, 99)).toArray();
+        var inOrder = Arrays.stream(p99s).map(micros -> (micros + 500) / 1000).boxed().toList();
+        double percentMs = windows.size() * (WINDOW_SECONDS - SKIPPED_SECONDS) * 10;
+        return """
+                %s
+                  processor time, %% of a core: busiest node %.1f, other nodes %.1f
+                  acknowledged after, ms: p50 %.1f, p99 %.1f
+                  p99 of %d windows, ms: median %.1f, quartiles %.1f and %.1f; in order: %s
+                """.formatted(
+                        name,
+                        busiestMs / percentMs,
+                        (allMs - busiestMs) / percentMs / (nodes.size() - 1),
+                        percentile(all, 50) / 1000.0,
+                        percentile(all, 99) / 1000.0,
+                        p99s.length,
+                        percentile(p99s, 50) / 1000.0,
+                        percentile(p99s, 25) / 1000.0,
+                        percentile(p99s, 75) / 1000.0,
+                        inOrder);
+    }
+
+    /** Sorts the values. */
+    private static int percentile(int[] values, int percent) {
+        Arrays.sort(values);
+        return values[(int) ((long) values.length * percent / 100)];
+    }
+}
