@@ -10,6 +10,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +72,11 @@ final class ServeProcess implements AutoCloseable {
 
     /** The command that runs a daemon with these flags. */
     static List<String> command(List<String> flags) {
-        var command = JavaCommand.ofNode(ServeMain.class, "-Xmx512m");
+        // For measurements of a program as users start it.
+        var program = System.getProperty("takhin.program");
+        var command = program == null
+                ? JavaCommand.ofNode(ServeMain.class, "-Xmx512m")
+                : new ArrayList<>(List.of(program, "serve"));
         command.addAll(flags);
         return command;
     }
