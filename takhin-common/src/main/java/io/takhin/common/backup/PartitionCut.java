@@ -89,7 +89,10 @@ public final class PartitionCut {
                 .orElseGet(histories::firstEntry);
         var cut = new PartitionCut(chosen.getKey(), chosen.getValue(), timeMs);
         if (chosen.getValue().keySet().stream().allMatch(range -> range.toMs() <= timeMs)) {
-            long end = chosen.getValue().keySet().stream().mapToLong(StoredRange::end).max().orElseThrow();
+            long end = chosen.getValue().keySet().stream()
+                    .mapToLong(StoredRange::end)
+                    .max()
+                    .orElseThrow();
             histories.entrySet().stream()
                     .filter(next -> next.getKey().beganMs() > timeMs && isComplete(next.getKey(), next.getValue()))
                     .findFirst()
