@@ -70,6 +70,36 @@ class ReplicationIT {
     }
 
     @Test
+    void commitsOneMetadataEntryForATopicThatOtherNodesKnowSoon() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 3, 1)) {
+            var metadata = cluster.node(1).raftGroups().metadata();
+            long added = 0;
+            // One success is enough: an election or a node that reports itself adds entries of its own.
+            for (int i = 0; i < 10 && added != 1; i++) {
+                // Given
+                var name = "orders-" + i;
+                long before = metadata.lastEntry();
+
+                // When
+                var topic =
+                        done(cluster.node(1).createTopic(new NewTopic(name, 1, 3, Map.of()), ChangeOptions.DEFAULT));
+
+                // Then
+                added = metadata.lastEntry() - before;
+                for (var node : cluster.nodes().values()) {
+                    RaftFixture.await(
+                            "the topic",
+                            RaftCluster.PATIENCE,
+                            () -> node.metadata().topic(name).isPresent());
+                }
+                cluster.leader(topic.partition(0));
+                done(cluster.node(3).append(topic.partition(0), durable(batch("a"))));
+            }
+            assertEquals(1, added);
+        }
+    }
+
+    @Test
     void losesNothingAcknowledgedWhenALeaderStops() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1)) {
             // Given

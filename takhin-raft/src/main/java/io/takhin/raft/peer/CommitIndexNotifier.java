@@ -18,6 +18,10 @@ final class CommitIndexNotifier {
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private volatile long sentIndex = -1;
     private volatile long sentNanos = System.nanoTime();
+    private volatile long entryNanos = sentNanos;
+
+    /** Whether the last entry followed a pause. It is probably alone, such as a change of metadata. */
+    private volatile boolean alone;
 
     CommitIndexNotifier(LogAppender appender, PeerTimer watch) {
         this.appender = appender;
@@ -26,7 +30,12 @@ final class CommitIndexNotifier {
 
     /** Called before a request is sent. */
     void sending(AppendEntriesRequestProto request) {
-        sentNanos = System.nanoTime();
+        long now = System.nanoTime();
+        if (request.getEntriesCount() > 0) {
+            alone = now - entryNanos > QUIET_MS * 1_000_000;
+            entryNanos = now;
+        }
+        sentNanos = now;
         if (request.hasPreviousLog()) {
             sentIndex = request.getLeaderCommit();
         }
@@ -35,8 +44,13 @@ final class CommitIndexNotifier {
     /** Called when the follower has answered. */
     void answered() {
         if (sentIndex < appender.getFollower().getMatchIndex() && checkScheduled.compareAndSet(false, true)) {
-            watch.after(QUIET_MS, this::check);
+            watch.after(quietMs(), this::check);
         }
+    }
+
+    /** How long to wait for a further entry, in ms. */
+    private long quietMs() {
+        return alone && System.nanoTime() - entryNanos < QUIET_MS * 1_000_000 ? 1 : QUIET_MS;
     }
 
     private void check() {
@@ -44,7 +58,7 @@ final class CommitIndexNotifier {
         if (!appender.isRunning()) {
             return;
         }
-        boolean quiet = System.nanoTime() - sentNanos >= QUIET_MS * 1_000_000;
+        boolean quiet = System.nanoTime() - sentNanos >= quietMs() * 1_000_000;
         if (quiet && sentIndex < appender.getRaftLog().getLastCommittedIndex()) {
             // The reply to this heartbeat triggers another check, in case more was committed meanwhile.
             appender.triggerHeartbeat();

@@ -46,7 +46,7 @@ import java.util.function.IntFunction;
  */
 public final class TopicChanges {
 
-    private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(1);
+    
 
     private final RaftOptions options;
     private final RaftGroups groups;
@@ -161,7 +161,6 @@ public final class TopicChanges {
         return within(
                 how.timeout(),
                 command(command, how.timeout(), RaftGroupClient.UNKNOWN)
-                        .thenCompose(whenDone(this::spread))
                         .thenApply(outcome -> outcome.map(_ -> result.apply(image()))));
     }
 
@@ -181,7 +180,6 @@ public final class TopicChanges {
                                                     refusal.reason() == Reason.UNKNOWN_TOPIC
                                                             ? deleted(image.topic(name), reply)
                                                             : reply.outcome()))
-                                    .thenCompose(whenDone(this::spread))
                                     .thenCompose(whenDone(this::dropped)));
                 })));
     }
@@ -237,7 +235,6 @@ public final class TopicChanges {
                         .thenCompose(whenDone(command -> how.dryRun()
                                 ? CompletableFuture.completedFuture(decide(command, result))
                                 : command(command, how.timeout(), refusedAgain)
-                                        .thenCompose(whenDone(this::spread))
                                         .thenCompose(whenDone(reply -> placed(reply, how))))));
     }
 
@@ -270,24 +267,6 @@ public final class TopicChanges {
     /** Completes when this node has applied the entry of a reply. */
     private CompletableFuture<Void> applied(CommandReply reply) {
         return groups.metadata().states().appliedIndex().reached(reply.index());
-    }
-
-    /**
-     * Followers learn that an entry is committed from the next entry or heartbeat. An additional entry without effect
-     * saves clients that ask another node next from waiting for that.
-     */
-    private CompletableFuture<Outcome<CommandReply>> spread(CommandReply reply) {
-        var image = image();
-        if (voters() == 1) {
-            return CompletableFuture.completedFuture(Outcome.done(reply));
-        }
-        return groups.metadata()
-                .client()
-                .command(
-                        MetadataGroup.toBytes(new MetadataCommand.FormatCluster(image.clusterId(), image.dataGroups())),
-                        SPREAD_TIMEOUT)
-                // The change itself is already committed.
-                .handle((_, _) -> Outcome.done(reply));
     }
 
     /** Why a topic's configs are invalid; its largest batch must fit into one entry of the Raft log. */
