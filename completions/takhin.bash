@@ -25,7 +25,7 @@ _takhin_words() {
     'token') REPLY='create list revoke' ;;
     'backup') REPLY='status list verify restore-topic restore' ;;
     'snapshot') REPLY='create save inspect verify restore' ;;
-    'recover') REPLY='group inspect force' ;;
+    'recover') REPLY='group inspect force rejoin' ;;
     'context') REPLY='add use list show remove' ;;
     'config') REPLY='explain validate schema' ;;
     *) REPLY= ;;
@@ -108,9 +108,10 @@ _takhin_options() {
     'backup verify') REPLY='--to --cluster --key-file --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'backup restore-topic') REPLY='--as --to --cluster --key-file --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'backup restore') REPLY='--to --data-dir --id --raft --config --cluster --key-file --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'recover group') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'recover group') REPLY='--allow-empty --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover inspect') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover force') REPLY='--data-dir --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'recover rejoin') REPLY='--data-dir --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'context add') REPLY='--bootstrap --protected --use --replace --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'context use') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'context list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
@@ -192,6 +193,7 @@ _takhin_value() {
     'backup restore --cluster') REPLY='' ;;
     'backup restore --key-file') REPLY='file' ;;
     'recover force --data-dir') REPLY='directory' ;;
+    'recover rejoin --data-dir') REPLY='directory' ;;
     'context add --bootstrap') REPLY='' ;;
     'config explain --config') REPLY='file' ;;
     'config explain --admin') REPLY='' ;;

@@ -140,7 +140,8 @@ function __takhin_words
             printf '%s\t%s\n' \
                 'group' 'continue partitions most of whose nodes are lost for good' \
                 'inspect' 'compare the Raft logs of stopped nodes' \
-                'force' 'make a stopped node the only voter'
+                'force' 'make a stopped node the only voter' \
+                'rejoin' 'prepare a stopped node to return with its replicas'
         case 'context'
             printf '%s\t%s\n' \
                 'add' 'save the addresses of a cluster under a name' \
@@ -1223,6 +1224,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'recover group'
             printf '%s\t%s\n' \
+                '--allow-empty' 'if no node has the records any more, let the partitions begin anew at offset 0' \
                 '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -1247,6 +1249,20 @@ function __takhin_options
                 '--confirm-cluster' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'recover force'
+            printf '%s\t%s\n' \
+                '--data-dir' 'the data directory of the surviving node' \
+                '--dry-run' 'check the request without changing anything' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-cluster' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'recover rejoin'
             printf '%s\t%s\n' \
                 '--data-dir' 'the data directory of the surviving node' \
                 '--dry-run' 'check the request without changing anything' \
@@ -1580,6 +1596,8 @@ function __takhin_value
         case 'backup restore --key-file'
             echo 'file'
         case 'recover force --data-dir'
+            echo 'directory'
+        case 'recover rejoin --data-dir'
             echo 'directory'
         case 'context add --bootstrap'
             echo ''

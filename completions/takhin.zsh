@@ -176,6 +176,7 @@ _takhin_words() {
         'group:continue partitions most of whose nodes are lost for good'
         'inspect:compare the Raft logs of stopped nodes'
         'force:make a stopped node the only voter'
+        'rejoin:prepare a stopped node to return with its replicas'
       )
       ;;
     ('context')
@@ -1411,6 +1412,7 @@ _takhin_options() {
       ;;
     ('recover group')
       reply=(
+        '--allow-empty:if no node has the records any more, let the partitions begin anew at offset 0'
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1439,6 +1441,22 @@ _takhin_options() {
       )
       ;;
     ('recover force')
+      reply=(
+        '--data-dir:the data directory of the surviving node'
+        '--dry-run:check the request without changing anything'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-cluster:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('recover rejoin')
       reply=(
         '--data-dir:the data directory of the surviving node'
         '--dry-run:check the request without changing anything'
@@ -1745,6 +1763,7 @@ _takhin_value() {
     ('backup restore --cluster') REPLY='' ;;
     ('backup restore --key-file') REPLY='file' ;;
     ('recover force --data-dir') REPLY='directory' ;;
+    ('recover rejoin --data-dir') REPLY='directory' ;;
     ('context add --bootstrap') REPLY='' ;;
     ('config explain --config') REPLY='file' ;;
     ('config explain --admin') REPLY='' ;;

@@ -50,6 +50,7 @@ members:
   listeners: {}
   replicas: 3
   storedBytes: 1500000000
+  copyingBytes: 500000000
 - id: "4"
   role: listener
   alive: false

@@ -37,6 +37,7 @@ nodes:
   heapUsedBytes: 128000000
   heapMaxBytes: 512000000
   logBytes: 3500000000
+  copiedBytesPerSecond: 0.0
   diskFreeBytes: 40000000000
   diskTotalBytes: 100000000000
   throttledMs: 0
@@ -64,6 +65,7 @@ nodes:
   heapUsedBytes: 128000000
   heapMaxBytes: 512000000
   logBytes: 3500000000
+  copiedBytesPerSecond: 0.0
   diskFreeBytes: 40000000000
   diskTotalBytes: 100000000000
   throttledMs: 0
@@ -92,6 +94,7 @@ nodes:
   heapUsedBytes: 0
   heapMaxBytes: 0
   logBytes: 0
+  copiedBytesPerSecond: 0.0
   diskFreeBytes: 0
   diskTotalBytes: 0
   throttledMs: 0

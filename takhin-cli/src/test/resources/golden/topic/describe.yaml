@@ -21,6 +21,10 @@ partitions:
   stableOffset: 1500
   sizeBytes: 123456
   assigned: []
+  movingTo:
+  - "1"
+  - "2"
+  - "4"
 - partition: 1
   group: 1
   leaderEpoch: 4

@@ -31,8 +31,8 @@ class ProgramWaitsTest {
             "LastingStream",
             "TopicWriter",
             "WaitCommand",
-            // The delay of a quota.
-            "RecordReadHandler",
+            // The delay of a quota, in RecordReadHandler.
+            "Reading",
             // Another thread is ending the process.
             "Serve",
             // Parks until a heartbeat is due; new entries and replies unpark it.
@@ -86,9 +86,10 @@ class ProgramWaitsTest {
 
     /** No other thread can signal an object that is created in the line of the wait. */
     private static boolean isOnNewObject(JavaAccess<?> wait) {
-        return wait.getOrigin().getConstructorCallsFromSelf().stream()
-                .anyMatch(created -> created.getTargetOwner().equals(wait.getTargetOwner())
-                        && created.getLineNumber() == wait.getLineNumber());
+        return wait.getTargetOwner().getPackageName().equals("java.util.concurrent")
+                && wait.getOrigin().getConstructorCallsFromSelf().stream()
+                        .anyMatch(created -> created.getTargetOwner().equals(wait.getTargetOwner())
+                                && created.getLineNumber() == wait.getLineNumber());
     }
 
     static final class ByReference {

@@ -7,6 +7,7 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.output.Block;
+import io.takhin.cli.output.ShortNumbers;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
@@ -15,6 +16,7 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterBalance.Move;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code cluster balance}. */
 public final class ClusterBalanceCommand implements Command {
@@ -48,13 +50,14 @@ public final class ClusterBalanceCommand implements Command {
     public Description description() {
         return Description.of("cluster balance", "distribute replicas over more than three nodes")
                 .details("Every partition has three replicas, and a cluster of more nodes then stores more: new nodes"
-                        + " get their share, and the replicas of lost nodes are made anew on others. Until this"
-                        + " command is given for the first time, every voter stores everything. Two groups of"
-                        + " partitions move at a time. Repeat the command to see what is left. -o name prints the"
-                        + " groups that move.")
+                        + " get their share, and the replicas of lost nodes are made anew on others. New clusters do"
+                        + " this by themselves. In one that was upgraded, every voter stores everything until this"
+                        + " command is given. It also continues after --stop, and after reassignments by Kafka's"
+                        + " tools, which it may undo. Two groups of partitions are copied at a time. -o name prints"
+                        + " the groups that move.")
                 .options(DRY_RUN, STOP)
                 .exits(ExitCode.REFUSED, ExitCode.NO_LEADER)
-                .example("takhin cluster balance --dry-run", "what would move, and why?")
+                .example("takhin cluster balance --dry-run", "what would move, why, and how long would it take?")
                 .example("takhin cluster balance", "start or continue, and show what is left")
                 .output(ClusterBalance.Reply.class)
                 .build();
@@ -72,7 +75,7 @@ public final class ClusterBalanceCommand implements Command {
     }
 
     private static String state(ClusterBalance.Reply reply) {
-        var now = reply.dryRun() ? "would be " : "";
+
         if (!reply.balancing()) {
             return "balancing " + (reply.dryRun() ? "would be" : "is") + " stopped";
         }
@@ -82,7 +85,11 @@ public final class ClusterBalanceCommand implements Command {
         }
         return reply.moves().isEmpty()
                 ? "nothing " + (reply.dryRun() ? "would move" : "moves") + ": the replicas are distributed"
-                : Text.count(reply.moves().size(), "group") + " " + now + "moved, " + Text.bytes(reply.copiedBytes())
-                        + " to copy";
+                : Text.count(reply.moves().size(), "change") + (reply.dryRun() ? " would be made, " : " to make, ")
+                        + Text.bytes(reply.copiedBytes()) + " to copy" + duration(reply.copyMs());
+    }
+
+    private static String duration(@Nullable Long ms) {
+        return ms == null || ms == 0 ? "" : ", about " + ShortNumbers.span(Math.max(1000, ms));
     }
 }

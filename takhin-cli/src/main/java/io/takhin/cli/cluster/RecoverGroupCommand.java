@@ -26,6 +26,8 @@ public final class RecoverGroupCommand implements Command {
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
 
+    private static final Option<Boolean> ALLOW_EMPTY = Option.flag(
+            "--allow-empty", "if no node has the records any more, let the partitions begin anew at offset 0");
     private static final View<ClusterRecoverGroup.Reply> VIEW =
             View.of(reply -> List.of(reply.replacement()), (reply, _) -> layout(reply));
 
@@ -44,7 +46,7 @@ public final class RecoverGroupCommand implements Command {
                         + " that were acknowledged in the last moments before the loss may be missing there. Start"
                         + " the lost nodes instead if their disks still exist.")
                 .arguments(GROUP)
-                .options(DRY_RUN)
+                .options(ALLOW_EMPTY, DRY_RUN)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin recover group data-3 --dry-run", "which node would it continue with?")
                 .output(ClusterRecoverGroup.Reply.class)
@@ -63,12 +65,13 @@ public final class RecoverGroupCommand implements Command {
                 clients.call(
                         invocation,
                         AdminMethods.CLUSTER_RECOVER_GROUP,
-                        new ClusterRecoverGroup.Request(group, dryRun)));
+                        new ClusterRecoverGroup.Request(group, dryRun, invocation.get(ALLOW_EMPTY) ? true : null)));
     }
 
     private static List<Block> layout(ClusterRecoverGroup.Reply reply) {
         return List.of(new Block.Line(Text.count(reply.partitions(), "partition") + " of " + reply.group()
-                + (reply.dryRun() ? " would continue" : " continue") + " with the data of node " + reply.node() + " in "
+                + (reply.dryRun() ? " would continue" : " continue")
+                + (reply.node() == null ? " without records" : " with the data of node " + reply.node()) + " in "
                 + reply.replacement()));
     }
 }

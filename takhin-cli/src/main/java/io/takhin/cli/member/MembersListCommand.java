@@ -27,6 +27,7 @@ public final class MembersListCommand implements Command {
             .right("LEADS", Member::leads)
             .right("LAG", member -> member.lag() < 0 ? "?" : String.valueOf(member.lag()))
             .right("STORED", member -> Text.bytes(member.storedBytes()))
+            .right("COPYING", member -> member.copyingBytes() == null ? "-" : Text.bytes(member.copyingBytes()))
             .left("DRAINED", member -> member.drained() ? "yes" : "no")
             .left("RAFT", Member::raft)
             .wideRight("REPLICAS", Member::replicas)
@@ -55,9 +56,9 @@ public final class MembersListCommand implements Command {
     @Override
     public Description description() {
         return Description.of(name, "list members with role and lag")
-                .details("LAG is the number of log entries a member is behind, over all Raft groups, and STORED"
-                        + " the size of its records. A membership change"
-                        + " in progress is shown below the table. -o name prints only the ids.")
+                .details("LAG is the number of log entries a member is behind, over all Raft groups, STORED the size"
+                        + " of its records, and COPYING that of the replicas that it is getting. A membership"
+                        + " change in progress is shown below the table. -o name prints only the ids.")
                 .example("takhin members", "ids, roles and lag")
                 .example("takhin members list -o wide", "with addresses, racks and versions")
                 .output(MembersList.Reply.class)

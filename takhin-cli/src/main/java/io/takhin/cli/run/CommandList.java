@@ -107,6 +107,7 @@ final class CommandList {
             new Entry("recover group", Section.CLUSTER),
             new Entry("recover inspect", Section.DAEMON),
             new Entry("recover force", Section.DAEMON),
+            new Entry("recover rejoin", Section.DAEMON),
             new Entry("context add", Section.SETTINGS),
             new Entry("context use", Section.SETTINGS),
             new Entry("context list", Section.SETTINGS),

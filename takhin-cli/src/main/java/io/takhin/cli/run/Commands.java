@@ -68,6 +68,7 @@ import io.takhin.cli.serve.InitCommand;
 import io.takhin.cli.serve.NewClusterCommand;
 import io.takhin.cli.serve.RecoverForceCommand;
 import io.takhin.cli.serve.RecoverInspectCommand;
+import io.takhin.cli.serve.RecoverRejoinCommand;
 import io.takhin.cli.serve.ServeCommand;
 import io.takhin.cli.serve.ServerResetCommand;
 import io.takhin.cli.serve.SnapshotRestoreCommand;
@@ -191,6 +192,7 @@ public final class Commands {
             case "recover group" -> new RecoverGroupCommand(clients);
             case "recover inspect" -> new RecoverInspectCommand();
             case "recover force" -> new RecoverForceCommand();
+            case "recover rejoin" -> new RecoverRejoinCommand();
             case "context add" -> new ContextAddCommand();
             case "context use" -> new ContextUseCommand();
             case "context list" -> new ContextListCommand();

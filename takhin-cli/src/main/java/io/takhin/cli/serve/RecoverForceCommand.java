@@ -6,6 +6,7 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
+import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRecovery;
@@ -19,12 +20,7 @@ public final class RecoverForceCommand implements Command {
     private static final Option<Path> DATA_DIR =
             Option.required("--data-dir", "DIRECTORY", "the data directory of the surviving node", Path::of);
 
-    private static final View<Result> VIEW = View.line(
-            Result::node,
-            result -> (result.dryRun() ? "would make node " : "made node ")
-                    + result.node() + " the only voter of cluster " + result.clusterId()
-                    + "; the previous Raft logs were copied to "
-                    + result.backup());
+    private static final View<Result> VIEW = View.of(result -> List.of(result.node()), RecoverForceCommand::layout);
 
     @Doc("The result for the node.")
     public record Result(
@@ -33,17 +29,22 @@ public final class RecoverForceCommand implements Command {
             @Doc("The id of its cluster.") String clusterId,
 
             @Doc("Where its previous Raft logs were copied to.")
-            String backup) {}
+            String backup,
+
+            @Doc("Whether the replicas are distributed, so that the other survivors need recover rejoin.")
+            boolean distributed) {}
 
     @Override
     public Description description() {
         return Description.of("recover force", "make a stopped node the only voter")
-                .details("For a cluster that has lost its quorum permanently. The node becomes the only voter, in a new"
-                        + " recovery epoch that excludes the old data of all other nodes. Records that only"
-                        + " those nodes have are lost. Its Raft logs are copied first. On a terminal the command asks"
-                        + " for the cluster's id; elsewhere pass --confirm-cluster ID; --yes is not enough."
+                .details("For a cluster that has lost its quorum permanently. The node becomes the only voter, in a"
+                        + " new recovery epoch that excludes the old data of all other nodes. Records that only"
+                        + " those nodes have are lost. Its Raft logs are copied first. On a terminal the command"
+                        + " asks for the cluster's id; elsewhere pass --confirm-cluster ID; --yes is not enough."
                         + " It is refused while other nodes run. Then start the node, reset the others with"
-                        + " \"takhin server reset --force\" and add them again.")
+                        + " \"takhin server reset --force\" and add them again. If the replicas are distributed"
+                        + " over more than three nodes, the others have partitions that this one has not: use"
+                        + " \"takhin recover rejoin\" on them instead.")
                 .options(DATA_DIR, DryRun.OFFLINE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED)
                 .example(
@@ -57,16 +58,16 @@ public final class RecoverForceCommand implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var directory = invocation.get(DATA_DIR);
         var node = DirectoryRecovery.inspect(List.of(directory)).nodes().getFirst();
-        var backup = DirectoryRecovery.force(directory, true);
+        var forced = DirectoryRecovery.force(directory, true);
         if (!invocation.get(DryRun.OFFLINE)) {
             ClusterConfirmation.require(
                     invocation,
                     "Node " + node.nodeId()
                             + " becomes the only voter of its cluster. Data that it does not have is"
-                            + " lost, and the other nodes must be reset before they can be used again.",
+                            + " lost, unless other nodes rejoin with it. They can't continue as they are.",
                     node.clusterId(),
                     directory);
-            backup = DirectoryRecovery.force(directory, false);
+            forced = DirectoryRecovery.force(directory, false);
         }
         invocation.print(
                 VIEW,
@@ -74,6 +75,19 @@ public final class RecoverForceCommand implements Command {
                         invocation.get(DryRun.OFFLINE),
                         String.valueOf(node.nodeId()),
                         node.clusterId(),
-                        backup.toString()));
+                        forced.backup().toString(),
+                        forced.distributed()));
+    }
+
+    private static List<Block> layout(Result result, boolean wide) {
+        var made = new Block.Line((result.dryRun() ? "would make node " : "made node ") + result.node()
+                + " the only voter of cluster " + result.clusterId() + "; the previous Raft logs were copied to "
+                + result.backup());
+        return result.distributed()
+                ? List.of(
+                        made,
+                        new Block.Line("other nodes have partitions that it has not: start it, then run"
+                                + " takhin recover rejoin on each of them"))
+                : List.of(made);
     }
 }

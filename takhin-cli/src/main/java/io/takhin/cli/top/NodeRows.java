@@ -44,10 +44,14 @@ record NodeRows(Style style, int width) {
                 return lag != null && lag > 0 ? style.yellow(text) : text;
             });
         }
+        if (view.nodes().stream().anyMatch(node -> node.copiedBytesPerSecond() > 0)) {
+            table.right("COPY/s", 6, 87, node -> up(node, ShortNumbers.number(node.copiedBytesPerSecond())));
+        }
         table.right("QUEUE", 5, 50, node -> up(node, ShortNumbers.number(node.inFlight())))
                 .right("CONN", 5, 40, node -> up(node, ShortNumbers.number(node.connections())))
                 .right("CPU", 5, 70, node -> up(node, Math.round(node.cpuPercent()) + "%"))
                 .right("HEAP", 5, 65, node -> up(node, ShortNumbers.percent(node.heapUsedBytes(), node.heapMaxBytes())))
+                .right("STORED", 6, 72, node -> up(node, ShortNumbers.number(node.logBytes())))
                 .right("FREE", 6, 75, node -> up(node, ShortNumbers.number(node.diskFreeBytes())))
                 .right("DISK", 5, 74, node -> up(node, ShortNumbers.percent(used(node), node.diskTotalBytes())))
                 .painted((node, text) -> isFull(node) ? style.red(text) : text)

@@ -90,11 +90,16 @@ final class Readings {
                 now.process().heapUsedBytes(),
                 now.process().heapMaxBytes(),
                 now.disk().logBytes(),
+                span.rate(copiedBytes(then), copiedBytes(now)),
                 now.disk().freeBytes(),
                 now.disk().totalBytes(),
                 now.throttledMs() - then.throttledMs(),
                 now.uptimeMs(),
                 now.version()));
+    }
+
+    private static long copiedBytes(NodeMetrics metrics) {
+        return metrics.groups().stream().mapToLong(RaftGroup::copiedBytes).sum();
     }
 
     private Node down(Answer<NodeMetrics> answer) {
@@ -107,6 +112,7 @@ final class Readings {
                 0,
                 lag(answer.node().id()),
                 traffic(0, 0, 0, Latency.NONE),
+                0,
                 0,
                 0,
                 0,
@@ -132,7 +138,9 @@ final class Readings {
             var before = again ? NOTHING : known;
             var sums = topics.computeIfAbsent(topic.name(), _ -> new TopicSums());
             sums.partitions = Math.max(sums.partitions, topic.partitions());
-            sums.sizeBytes = Math.max(sums.sizeBytes, topic.sizeBytes());
+            // A node may have only some of the partitions, and some may have no leader.
+            sums.ledBytes += topic.ledBytes();
+            sums.sizeBytes = Math.max(Math.max(sums.sizeBytes, topic.sizeBytes()), sums.ledBytes);
             double in = span.rate(before.bytesIn(), topic.bytesIn());
             double out = span.rate(before.bytesOut(), topic.bytesOut());
             double records = span.rate(before.recordsIn(), topic.recordsIn());
@@ -228,7 +236,7 @@ final class Readings {
     }
 
     /** An earlier reading for a new topic. */
-    private static final TopicMetrics NOTHING = new TopicMetrics("", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    private static final TopicMetrics NOTHING = new TopicMetrics("", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** An earlier reading for a new node. */
     private static final NodeMetrics NONE = new NodeMetrics(
@@ -265,6 +273,7 @@ final class Readings {
     private static final class TopicSums {
         private int partitions;
         private long sizeBytes;
+        private long ledBytes;
         private double bytesIn;
         private double bytesOut;
         private double recordsIn;

@@ -83,6 +83,10 @@ public record TopView(
             @Doc("Heap in use, in bytes.") long heapUsedBytes,
             @Doc("Maximum heap, in bytes.") long heapMaxBytes,
             @Doc("Size of its partition logs, in bytes.") long logBytes,
+
+            @Doc("What it copies from other nodes to fill or repair replicas, in bytes per second.")
+            double copiedBytesPerSecond,
+
             @Doc("Free space on its disk, in bytes.") long diskFreeBytes,
             @Doc("Size of its disk, in bytes.") long diskTotalBytes,
 

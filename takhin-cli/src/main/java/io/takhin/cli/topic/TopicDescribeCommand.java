@@ -43,6 +43,9 @@ public final class TopicDescribeCommand implements Command {
             .wideRight("GROUP", Partition::group)
             .wideRight("BYTES", Partition::sizeBytes);
 
+    private static final Table<Partition> MOVING = new Table<Partition>()
+            .right("PARTITION", Partition::partition)
+            .left("MOVING TO", partition -> String.join(",", Objects.requireNonNull(partition.movingTo())));
     private static final Table<Partition> OFFLINE = new Table<Partition>()
             .right("PARTITION", Partition::partition)
             .sentence("REPLICA OFFLINE", partition -> Objects.requireNonNullElse(partition.offline(), ""));
@@ -119,6 +122,12 @@ public final class TopicDescribeCommand implements Command {
                 new Field("Created", Text.time(topic.createdAtMs())),
                 new Field("Size", Text.bytes(bytes)))));
         blocks.add(PARTITIONS.grid(topic.partitions(), wide));
+        var moving = topic.partitions().stream()
+                .filter(partition -> partition.movingTo() != null)
+                .toList();
+        if (!moving.isEmpty()) {
+            blocks.add(MOVING.grid(moving, wide));
+        }
         var offline = topic.partitions().stream()
                 .filter(partition -> partition.offline() != null)
                 .toList();

@@ -102,10 +102,11 @@ class ClusterCommandsTest {
                                 "data-3",
                                 List.of(),
                                 List.of("1", "2", "3"),
-                                "takes half of the partitions of data-0",
+                                "takes over partitions of data-0",
                                 0,
                                 false)),
-                1 << 30);
+                1 << 30,
+                10_240L);
         var cli = new CliRun(new FakeAdminClient().answer(AdminMethods.CLUSTER_BALANCE, reply));
 
         // When

@@ -132,7 +132,8 @@ public final class FakeCluster implements Clients {
                 new NodeMetrics.Appends(3, 4096),
                 commit,
                 List.of(
-                        new TopicMetrics("__consumer_offsets", 1, leads ? 1 : 0, 4096, 0, 0, 0, 0, 0, 0, 0),
+                        new TopicMetrics(
+                                "__consumer_offsets", 1, leads ? 1 : 0, 4096, 0, 0, 0, 0, 0, 0, 0, leads ? 4096 : 0),
                         new TopicMetrics(
                                 "orders",
                                 6,
@@ -144,7 +145,8 @@ public final class FakeCluster implements Clients {
                                 24_000_000L * rounds,
                                 400L * rounds,
                                 0,
-                                48_000_000L * rounds)),
+                                48_000_000L * rounds,
+                                leads ? 1_500_000_000L : 1_000_000_000L)),
                 0,
                 List.of(new RaftGroup(
                         "data-0",
@@ -157,7 +159,8 @@ public final class FakeCluster implements Clients {
                         leads
                                 ? List.of(new RaftGroup.Follower("2", 1000, 0), new RaftGroup.Follower("3", 880, 120))
                                 : List.of(),
-                        CliRun.NOW_MS - 5000)),
+                        CliRun.NOW_MS - 5000,
+                        0)),
                 new NodeMetrics.Disk(3_500_000_000L, 40_000_000_000L, 100_000_000_000L, 1_000_000_000),
                 new ProcessMetrics(
                         2,

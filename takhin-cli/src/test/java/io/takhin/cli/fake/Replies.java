@@ -91,7 +91,8 @@ public final class Replies {
                                 1500,
                                 123_456,
                                 List.of(),
-                                null),
+                                null,
+                                List.of("1", "2", "4")),
                         new TopicDescription.Partition(
                                 1,
                                 1,
@@ -104,7 +105,8 @@ public final class Replies {
                                 40,
                                 512,
                                 List.of("3", "2", "4"),
-                                "can't append at offset 42: No space left on device")),
+                                "can't append at offset 42: No space left on device",
+                                null)),
                 List.of(
                         new ConfigEntry("cleanup.policy", "compact", ConfigEntry.Source.TOPIC, "How old records go."),
                         new ConfigEntry(

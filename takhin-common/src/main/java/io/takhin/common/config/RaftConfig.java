@@ -38,8 +38,8 @@ public record RaftConfig(
         String dir,
 
         @Setting(value = "15m", min = "1s", max = "365d")
-        @Doc("How long a node is unreachable before its replicas are made anew on other nodes. Only in clusters whose"
-                + " replicas are distributed by takhin cluster balance.")
+        @Doc("How long a node is unreachable before its replicas are made anew on other nodes. Only in clusters of"
+                + " more than three nodes, see takhin cluster balance.")
         Duration replaceAfter,
 
         @Setting(value = "100MiB", min = "0B")

@@ -2,13 +2,14 @@ package io.takhin.common.net;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Limits the bandwidth of several transfers together. Thread-safe. */
 public final class BandwidthLimit {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final long bytesPerSecond;
+    private final LongSupplier rate;
     private final CountDownLatch closing;
     private long freeNanos = System.nanoTime();
 
@@ -19,19 +20,26 @@ public final class BandwidthLimit {
      * @param closing ends all waits
      */
     public BandwidthLimit(long bytesPerSecond, CountDownLatch closing) {
-        this.bytesPerSecond = bytesPerSecond;
+        this(() -> bytesPerSecond, closing);
+    }
+
+    /** The same for a limit that can change. */
+    public BandwidthLimit(LongSupplier bytesPerSecond, CountDownLatch closing) {
+        this.rate = bytesPerSecond;
         this.closing = closing;
     }
 
     /** Waits until the bytes may be sent. */
     public void await(long bytes) throws InterruptedException {
-        if (bytesPerSecond > 0) {
-            var _ = closing.await(reserve(bytes, System.nanoTime()), TimeUnit.NANOSECONDS);
-        }
+        var _ = closing.await(reserve(bytes, System.nanoTime()), TimeUnit.NANOSECONDS);
     }
 
     /** Reserves the time for some bytes; returns the nanoseconds until it begins. */
     synchronized long reserve(long bytes, long nowNanos) {
+        long bytesPerSecond = rate.getAsLong();
+        if (bytesPerSecond == 0) {
+            return 0;
+        }
         long waitNanos = Math.max(0, freeNanos - nowNanos);
         freeNanos = nowNanos + waitNanos + (long) (bytes * NANOS_PER_SECOND / bytesPerSecond);
         return waitNanos;

@@ -10,6 +10,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.port.ClusterView;
@@ -114,8 +115,8 @@ public record ClusterReports(
             }
         }
         view.problems().forEach(problem -> reasons.add(new Health.Reason(problem.code(), problem.text())));
+        var tally = new Tally();
         if (view.ready()) {
-            var tally = new Tally();
             state.metadata().topicsByName().forEach(tally::add);
             reasons.addAll(tally.reasons());
         }
@@ -127,7 +128,7 @@ public record ClusterReports(
         return new Health(
                 reasons.isEmpty(),
                 view.ready(),
-                Math.max(0, alive - quorum),
+                Math.max(0, Math.min(alive - quorum, tally.tolerance)),
                 voters,
                 alive,
                 reasons,
@@ -142,37 +143,44 @@ public record ClusterReports(
         var tally = new Tally();
         tally.add(topic);
         return new WatchUpdate.TopicReadiness(
-                topic.name(), topic.partitionCount(), tally.leaderless, tally.underReplicated);
+                topic.name(), topic.partitionCount(), tally.leaderless.count, tally.underReplicated.count);
     }
 
-    /** Counts the problems of partitions and remembers the first partition of each kind. */
+    /** Counts the problems of partitions, and names them. */
     private final class Tally {
-
-        private int leaderless;
-        private int underReplicated;
+        private final ClusterControl control = state.metadata().control();
+        private final Names leaderless = new Names();
+        private final Names underReplicated = new Names();
         private int failed;
         private int full;
-        private String firstLeaderless = "";
-        private String firstUnderReplicated = "";
         private String failure = "";
         private String fullness = "";
+
+        /** The least number of replicas that a partition can still lose, where replicas are distributed. */
+        private int tolerance = Integer.MAX_VALUE;
 
         void add(TopicState topic) {
             for (int number = 0; number < topic.partitionCount(); number++) {
                 switch (partitions.get().status(topic.partition(number))) {
                     case Outcome.Done<PartitionStatus>(var status) -> add(topic, number, status);
                     case Outcome.Rejected<PartitionStatus>(var rejection) -> add(topic, number, rejection);
-                    case Outcome.Unknown<PartitionStatus> unknown -> addLeaderless(topic, number);
+                    case Outcome.Unknown<PartitionStatus> unknown -> leaderless.add(topic, number);
                 }
             }
         }
 
         private void add(TopicState topic, int number, PartitionStatus status) {
             if (status.leader().isEmpty()) {
-                addLeaderless(topic, number);
+                leaderless.add(topic, number);
             }
-            if (status.inSync().size() < status.replicas().size() && underReplicated++ == 0) {
-                firstUnderReplicated = name(topic, number);
+            int wanted = status.replicas().size();
+            var placement = control.placed(topic.groups().get(number));
+            if (placement.isPresent()) {
+                tolerance = Math.min(tolerance, status.inSync().size() - (wanted / 2 + 1));
+                wanted = placement.get().replicas();
+            }
+            if (status.inSync().size() < wanted) {
+                underReplicated.add(topic, number);
             }
         }
 
@@ -182,17 +190,7 @@ public record ClusterReports(
             } else if (rejection.reason() == Rejection.Reason.STORAGE_FULL && full++ == 0) {
                 fullness = rejection.message();
             }
-            addLeaderless(topic, number);
-        }
-
-        private void addLeaderless(TopicState topic, int number) {
-            if (leaderless++ == 0) {
-                firstLeaderless = name(topic, number);
-            }
-        }
-
-        private static String name(TopicState topic, int number) {
-            return topic.name() + "-" + number;
+            leaderless.add(topic, number);
         }
 
         List<Health.Reason> reasons() {
@@ -203,20 +201,42 @@ public record ClusterReports(
             if (full > 0) {
                 reasons.add(new Health.Reason("storage-full", fullness));
             }
-            if (leaderless > 0) {
-                reasons.add(
-                        new Health.Reason("no-leader", "without a leader: " + several(firstLeaderless, leaderless)));
+            if (leaderless.count > 0) {
+                reasons.add(new Health.Reason("no-leader", "without a leader: " + leaderless));
             }
-            if (underReplicated > 0) {
+            if (underReplicated.count > 0) {
                 reasons.add(new Health.Reason(
-                        "under-replicated",
-                        "with replicas that are not in sync: " + several(firstUnderReplicated, underReplicated)));
+                        "under-replicated", "with replicas that are not in sync: " + underReplicated));
             }
             return reasons;
         }
+    }
 
-        private static String several(String first, int count) {
-            return count == 1 ? "partition " + first : count + " partitions, first " + first;
+    /** Partitions for a message, by topic: {@code 3 partitions, events-2 orders-0,4}. */
+    private static final class Names {
+        /** Limits the size of a message. */
+        private static final int CHARS_MAX = 4000;
+
+        private final StringBuilder text = new StringBuilder();
+        private String topic = "";
+        private int count;
+        private int named;
+
+        void add(TopicState next, int number) {
+            count++;
+            if (text.length() < CHARS_MAX) {
+                text.append(next.name().equals(topic) ? "," : " " + next.name() + "-")
+                        .append(number);
+                topic = next.name();
+                named++;
+            }
+        }
+
+        @Override
+        public String toString() {
+            return (count == 1 ? "partition" : count + " partitions,")
+                    + text
+                    + (named == count ? "" : " and " + (count - named) + " more; takhin topic describe shows them");
         }
     }
 }

@@ -8,6 +8,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.log.PartitionReplicas;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -16,13 +17,14 @@ public final class TopicSummaries {
 
     private TopicSummaries() {}
 
-    public static TopicSummary summary(Partitions backend, TopicState topic) {
+    /** The summary of a topic; {@code elsewhere} is the result of {@link Partitions#sizesElsewhere}. */
+    public static TopicSummary summary(Partitions backend, TopicState topic, Map<String, Long> elsewhere) {
         return new TopicSummary(
                 topic.name(),
                 topic.id().toString(),
                 topic.partitionCount(),
                 Math.max(topic.replicationFactor(), replicas(backend, topic)),
-                sizeBytes(backend, topic));
+                sizeBytes(backend, topic, elsewhere));
     }
 
     /** A cluster that has grown since the topic was created has more replicas. */
@@ -32,9 +34,9 @@ public final class TopicSummaries {
                 : 0;
     }
 
-    /** Size of the topic's partitions on this node, in bytes. */
-    public static long sizeBytes(Partitions backend, TopicState topic) {
-        return topic.partitions().mapToLong(backend::sizeBytes).sum();
+    /** Size of one replica of each partition, in bytes. */
+    public static long sizeBytes(Partitions backend, TopicState topic, Map<String, Long> elsewhere) {
+        return topic.partitions().mapToLong(backend::sizeBytes).sum() + elsewhere.getOrDefault(topic.name(), 0L);
     }
 
     /** Returns the name. Throws if it is empty. */

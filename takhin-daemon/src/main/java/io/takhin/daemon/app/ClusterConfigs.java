@@ -4,8 +4,6 @@ import io.takhin.common.config.Configuration;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
-import java.util.Optional;
-import java.util.SortedMap;
 
 /** Applies the configs that were set at run time to this node, now and after each change. */
 record ClusterConfigs(Configuration configuration, KafkaTopicConfigRules rules, KafkaServer kafka) {
@@ -19,27 +17,15 @@ record ClusterConfigs(Configuration configuration, KafkaTopicConfigRules rules, 
 
     private synchronized void apply(ClusterState backend) {
         var control = backend.metadata().control();
-        var ofCluster = control.configsOf(ClusterControl.ALL_NODES);
-        var ofNode = control.configsOf(String.valueOf(configuration.node().id()));
-        rules.cluster(rules.topicDefaults(ofCluster));
+        int node = configuration.node().id();
+        rules.cluster(rules.topicDefaults(control.configsOf(ClusterControl.ALL_NODES)));
         kafka.listeners()
                 .connectionLimits(
-                        limit(
-                                "max.connections",
-                                ofNode,
-                                ofCluster,
-                                configuration.kafka().connectionsMax()),
-                        limit(
-                                "max.connections.per.ip",
-                                ofNode,
-                                ofCluster,
-                                configuration.kafka().connectionsPerAddressMax()));
-    }
-
-    private static int limit(
-            String name, SortedMap<String, String> ofNode, SortedMap<String, String> ofCluster, int configured) {
-        return Optional.ofNullable(ofNode.getOrDefault(name, ofCluster.get(name)))
-                .map(value -> Integer.parseInt(value.trim()))
-                .orElse(configured);
+                        control.number(node, "max.connections")
+                                .map(Math::toIntExact)
+                                .orElse(configuration.kafka().connectionsMax()),
+                        control.number(node, "max.connections.per.ip")
+                                .map(Math::toIntExact)
+                                .orElse(configuration.kafka().connectionsPerAddressMax()));
     }
 }

@@ -106,7 +106,8 @@ public final class DirectoryRecovery {
                                     + nodes.getFirst().directory());
                 }
                 var found = node.groups();
-                groups.put(identity.nodeId(), found);
+                // Other survivors bring their data groups along, if the replicas are distributed.
+                groups.put(identity.nodeId(), node.isPlaced() ? found.subList(0, 1) : found);
                 nodes.add(new Node(
                         path,
                         identity.nodeId(),
@@ -133,13 +134,12 @@ public final class DirectoryRecovery {
     }
 
     /**
-     * Makes a stopped node the only voter of its cluster. First copies its Raft logs to a backup directory, which is
-     * returned.
+     * Makes a stopped node the only voter of its cluster. First copies its Raft logs to a backup directory.
      *
      * @param dryRun whether to check the request without changing anything
      * @throws TakhinException as for {@link #inspect}, and with CONFLICT if other nodes of the cluster run
      */
-    public static Path force(Path path, boolean dryRun) throws IOException {
+    public static Forced force(Path path, boolean dryRun) throws IOException {
         DaemonLog.hold();
         DirectoryOwner.require(path, "recover force");
         try (var directory = take(path)) {
@@ -155,14 +155,61 @@ public final class DirectoryRecovery {
             if (!dryRun) {
                 node.force();
             }
+            return new Forced(node.backup(), node.isPlaced());
+        }
+    }
+
+    /**
+     * The result of {@link #force}.
+     *
+     * @param backup the directory with a copy of the previous Raft logs
+     * @param distributed whether other nodes have partitions that this one has not, so that they have to
+     *     {@link #rejoin}
+     */
+    public record Forced(Path backup, boolean distributed) {}
+
+    /**
+     * Prepares a stopped node to be added, with its replicas, to the cluster that another node continues after
+     * {@link #force}. First copies its Raft logs to a backup directory, which is returned.
+     *
+     * @param dryRun whether to check the request without changing anything
+     * @throws TakhinException as for {@link #inspect}, and with REFUSED if every node had all data, or no running node
+     *     continues the cluster
+     */
+    public static Path rejoin(Path path, boolean dryRun) throws IOException {
+        DaemonLog.hold();
+        DirectoryOwner.require(path, "recover rejoin");
+        try (var directory = take(path)) {
+            RaftVolume.link(directory.path(), "");
+            var node = OfflineNode.at(directory.path());
+            if (!node.isPlaced()) {
+                throw new TakhinException(
+                        AdminError.of(ErrorCode.REFUSED, "every node of this cluster has all data, so one is enough")
+                                .withHint("use the node again with: takhin server reset --force"));
+            }
+
+            // An interrupted run has left no members to ask.
+            boolean interrupted = node.groups().getFirst().voters().isEmpty() && Files.exists(node.backup());
+            if (!interrupted && !RunningNodes.continuesCluster(node, tls(directory.path()))) {
+
+                throw new TakhinException(
+                        AdminError.of(ErrorCode.REFUSED, "no running node continues this cluster after a recovery")
+                                .withHint("run takhin recover force on the best survivor, and start it"));
+            }
+            if (!dryRun) {
+                node.rejoin();
+            }
             return node.backup();
         }
     }
 
     /** The running nodes of a stopped node's cluster. */
     static RunningNodes runningBesides(OfflineNode node, Path directory) throws IOException {
-        var tls = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
-        return RunningNodes.besides(node, tls);
+        return RunningNodes.besides(node, tls(directory));
+    }
+
+    private static NodeCertificates tls(Path directory) throws IOException {
+        return NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
     }
 
     private static DataDirectory take(Path path) {

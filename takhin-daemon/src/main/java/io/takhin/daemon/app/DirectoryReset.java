@@ -30,6 +30,7 @@ public final class DirectoryReset {
             "checkpoint",
             "node.json",
             "peers.json",
+            "groups.json",
             "tls",
             "access-enforced",
             "admin.sock");

@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.HostPort;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -39,6 +40,8 @@ final class KafkaNames {
                 Map.entry("num.partitions", String.valueOf(topics.partitions())),
                 Map.entry("default.replication.factor", String.valueOf(topics.replicationFactor())),
                 Map.entry("auto.create.topics.enable", String.valueOf(topics.autoCreate())),
+                Map.entry("leader.replication.throttled.rate", String.valueOf(Long.MAX_VALUE)),
+                Map.entry(ClusterControl.COPY_THROTTLE, String.valueOf(Long.MAX_VALUE)),
                 Map.entry("max.connections", String.valueOf(kafka.connectionsMax())),
                 Map.entry("max.connections.per.ip", String.valueOf(kafka.connectionsPerAddressMax())),
                 Map.entry(

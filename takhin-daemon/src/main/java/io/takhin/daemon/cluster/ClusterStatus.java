@@ -121,14 +121,16 @@ final class ClusterStatus {
     }
 
     /** The cluster has too few nodes for the replicas that topics ask for. */
-    private static Optional<NodeCondition.Problem> shortage(GroupPlacement placement) {
+    private Optional<NodeCondition.Problem> shortage(GroupPlacement placement) {
+        boolean balancing = groups.image().control().placement().balancing();
         int nodes = placement.nodes().size();
         return nodes >= placement.replicas()
                 ? Optional.empty()
                 : Optional.of(new NodeCondition.Problem(
                         "under-replicated",
                         RaftGroupIds.dataName(placement.group()) + " has " + nodes + " of " + placement.replicas()
-                                + " replicas: add a node"));
+                                + " replicas: "
+                                + (balancing ? "add a node" : "run takhin cluster balance")));
     }
 
     /** Data groups with replicas on some of the nodes can lose their majority while the cluster has one. */
@@ -152,7 +154,8 @@ final class ClusterStatus {
                     + options.raft() + " against a member";
         }
         var leaderless = groups.all()
-                .filter(group -> group.leader().isEmpty() && isMember(group) && !isLost(group.name()))
+                .filter(group ->
+                        group.leader().isEmpty() && groups.serves(group) && group.isMember() && !isLost(group.name()))
                 .map(RaftReplica::name)
                 .toList();
         if (!leaderless.isEmpty()) {
@@ -171,11 +174,6 @@ final class ClusterStatus {
                 .filter(placement -> RaftGroupIds.dataName(placement.group()).equals(group))
                 .anyMatch(placement ->
                         placement.isGivenUp() || lostMajority(placement).isPresent());
-    }
-
-    /** A replica that is being added has no members yet. */
-    private boolean isMember(RaftReplica group) {
-        return group.members().stream().anyMatch(member -> member.id() == options.nodeId());
     }
 
     private static List<Integer> nodeIds(List<RaftMember> peers) {

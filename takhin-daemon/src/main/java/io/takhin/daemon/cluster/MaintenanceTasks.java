@@ -78,7 +78,7 @@ final class MaintenanceTasks {
         every(Duration.ofMillis(250), "balance leaders", admin::balanceLeaders);
         every(Duration.ofMillis(500), "open and give up replicas", hosting);
         every(Duration.ofMillis(500), "move data groups", admin::moveDataGroups);
-        every(Duration.ofSeconds(2), "place data groups", admin::placeDataGroups);
+        every(Duration.ofMillis(500), "place data groups", admin::placeDataGroups);
         every(Duration.ofSeconds(1), "place topics", () -> onEachLed(placement::reconcile));
         every(
                 options.tuning().checkpointInterval(),

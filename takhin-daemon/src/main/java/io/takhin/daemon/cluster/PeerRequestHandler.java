@@ -114,6 +114,10 @@ final class PeerRequestHandler implements PeerMessageHandler {
         if (question instanceof ReplicaQuery.OnPartition(var id, var partition, var asked)) {
             return connected.partitions.answer(new PartitionId(id, partition), asked);
         }
+        if (question instanceof ReplicaQuery.Elected(var node)) {
+            connected.admin.monitor().ask(node);
+            return CompletableFuture.completedFuture(new byte[0]);
+        }
         // The status never waits for other work: a node that does not report it counts as unreachable.
         return question instanceof ReplicaQuery.Hello
                 ? CompletableFuture.completedFuture(RecordJson.toBytes(connected.admin.status()))
@@ -157,11 +161,14 @@ final class PeerRequestHandler implements PeerMessageHandler {
                 group.checkpointer().extend();
                 yield group.machine().answer(json);
             }
-            case ReplicaQuery.StartOffset _ -> group.machine().answer(json);
-            case ReplicaQuery.Extents _, ReplicaQuery.Hash _, ReplicaQuery.TakeCheckpoint _ ->
-                connected.admin.answer(group, question);
+            case ReplicaQuery.StartOffset _, ReplicaQuery.TopicSizes _ ->
+                group.machine().answer(json);
+            case ReplicaQuery.Extents _,
+                    ReplicaQuery.Hash _,
+                    ReplicaQuery.TakeCheckpoint _,
+                    ReplicaQuery.InspectLog _ -> connected.admin.answer(group, question);
             case ReplicaQuery.Join _ -> throw new IOException("this node belongs to a cluster already");
-            case ReplicaQuery.Hello _, ReplicaQuery.Admit _, ReplicaQuery.OnPartition _ ->
+            case ReplicaQuery.Hello _, ReplicaQuery.Admit _, ReplicaQuery.OnPartition _, ReplicaQuery.Elected _ ->
                 throw new IllegalStateException("answered before");
         };
     }

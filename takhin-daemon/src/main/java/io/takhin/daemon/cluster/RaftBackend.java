@@ -24,7 +24,9 @@ import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.security.SecurityChange;
@@ -55,6 +57,7 @@ import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -79,6 +82,7 @@ public final class RaftBackend implements Backend {
     private final RaftGroups groups;
     private final TopicChanges changes;
     private final PartitionRequests requests;
+    private final RemotePartitions elsewhere;
     private final PartitionViews views;
     private final ClusterStatus status;
     private final IsolationDetector isolation;
@@ -120,10 +124,10 @@ public final class RaftBackend implements Backend {
                 new StartupCatchUp(groups, closed::get, () -> threads.work().execute(groups::endReplay));
         this.admin = new RaftAdmin(options, ports, ids, groups, registry, peers, threads.work());
         var placement = new TopicPlacement(groups, admin.locations(), ports.version());
-        this.changes = new TopicChanges(options, ports, groups, placement, admin::groupsWith);
+        this.changes = new TopicChanges(options, ports, groups, placement, admin::groupsFor);
         var partitions = new PartitionLookup(groups, catchUp);
-        this.requests =
-                new PartitionRequests(partitions, new RemotePartitions(admin.locations(), ids, peers), threads, ports);
+        this.elsewhere = new RemotePartitions(admin.locations(), ids, peers);
+        this.requests = new PartitionRequests(partitions, elsewhere, threads, ports);
         this.views = new PartitionViews(partitions, admin.locations());
         this.status = new ClusterStatus(
                 options, ports.self(), groups, admin.monitor(), admin.locations(), catchUp, registry, admin::isForming);
@@ -203,6 +207,11 @@ public final class RaftBackend implements Backend {
     }
 
     @Override
+    public CompletableFuture<Outcome<ClusterControl>> reassign(int group, Reassignment wanted, ChangeOptions how) {
+        return open(() -> changes.reassign(group, wanted, how));
+    }
+
+    @Override
     public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions how) {
         return open(() -> changes.changeSecurity(change, how));
     }
@@ -255,6 +264,14 @@ public final class RaftBackend implements Backend {
     @Override
     public long sizeBytes(PartitionId partition) {
         return closed.get() ? 0 : views.sizeBytes(partition);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> sizesElsewhere() {
+        return elsewhere.sizes(metadata().control().placed().stream()
+                .map(GroupPlacement::group)
+                .filter(group -> groups.serving(group).isEmpty())
+                .toList());
     }
 
     @Override
@@ -357,10 +374,7 @@ public final class RaftBackend implements Backend {
         }
     }
 
-    /**
-     * Refuses a request for partitions when this node has too little disk space, or a node can't host them: every node
-     * has a replica of each partition.
-     */
+    /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
     private <T> CompletableFuture<Outcome<T>> grow(int partitions, Supplier<CompletableFuture<Outcome<T>>> request) {
         return ports.space()
                 .refusal()

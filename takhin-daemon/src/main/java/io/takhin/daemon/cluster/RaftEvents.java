@@ -10,6 +10,7 @@ import io.takhin.daemon.port.FaultHandler;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupMachine;
+import io.takhin.raft.group.RaftReplica;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -72,6 +73,7 @@ final class RaftEvents implements RaftGroupEvents {
             connected.threads.work().execute(() -> connected.admin.format(closing::get));
         } else if (connected != null) {
             connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameLeader);
+            connected.threads.work().execute(connected.admin.locations()::announceLeadership);
         }
         if (connected != null) {
             connected.groups.signals().clusterChanged();
@@ -136,18 +138,17 @@ final class RaftEvents implements RaftGroupEvents {
         }
     }
 
-    /** Whether the metadata has no replica of a data group on this node. */
+    /** Whether the node gives up its stopped replica of a data group, or has done so; it may have a new one since. */
     private boolean isGivenUp(Parts connected, UUID group) {
         int number = ids.number(group);
-        return number >= 0
-                && connected
-                        .groups
-                        .image()
-                        .control()
-                        .placed(number)
-                        .filter(placement ->
-                                !placement.has(connected.groups.metadata().nodeId()))
-                        .isPresent();
+        var placement = connected.groups.image().control().placed(number);
+        return placement.isPresent()
+                && (!placement.get().has(connected.groups.metadata().nodeId())
+                        || connected
+                                .groups
+                                .data(number)
+                                .filter(RaftReplica::isStopped)
+                                .isEmpty());
     }
 
     @Override

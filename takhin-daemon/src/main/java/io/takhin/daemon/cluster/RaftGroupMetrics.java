@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster;
 
 import io.takhin.common.admin.metrics.RaftGroup;
+import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.raft.group.RaftReplica;
@@ -32,7 +33,8 @@ final class RaftGroupMetrics {
                 group.states().lastApplied(),
                 Math.max(0, group.lastEntry() - commitIndex),
                 leader.equals(OptionalInt.of(group.nodeId())) ? followers(group, commitIndex) : List.of(),
-                group.checkpointer().newestMs());
+                group.checkpointer().newestMs(),
+                group instanceof DataGroupMember data ? data.machine().copies().bytes() : 0);
     }
 
     private static List<RaftGroup.Follower> followers(RaftReplica group, long commitIndex) {

@@ -73,6 +73,7 @@ public final class FeatureLevel {
             case MetadataCommand.HoldLeaders hold -> FIRST;
             case MetadataCommand.Balance balance -> PLACEMENT;
             case MetadataCommand.ReplaceGroup replace -> PLACEMENT;
+            case MetadataCommand.ReassignGroup reassign -> PLACEMENT;
             case MetadataCommand.PlaceGroups place -> PLACEMENT;
             case MetadataCommand.StartRegrouping start -> PLACEMENT;
             case MetadataCommand.EndRegrouping end -> PLACEMENT;

@@ -17,6 +17,7 @@ public final class FreeSpaceGuard {
     private final FreeSpace disk;
     private final long reserveBytes;
     private volatile Optional<Rejection> refusal = Optional.empty();
+    private volatile long spareBytes;
 
     /** Guards a disk; the free space is unknown until {@link #check} is called. */
     public FreeSpaceGuard(FreeSpace disk, long reserveBytes) {
@@ -29,6 +30,11 @@ public final class FreeSpaceGuard {
         return refusal;
     }
 
+    /** The free space beyond the reserve, as of the last check; 0 while writes are refused. */
+    public long spareBytes() {
+        return refusal.isPresent() ? 0 : spareBytes;
+    }
+
     /** Reads the free space. */
     public void check() {
         long freeBytes;
@@ -38,6 +44,7 @@ public final class FreeSpaceGuard {
             LOG.atWarn().setCause(e).log("Can't read the free disk space");
             return;
         }
+        spareBytes = Math.max(0, freeBytes - reserveBytes);
         boolean refusing = refusal.isPresent();
         if (!refusing && freeBytes < reserveBytes) {
             refusal = Optional.of(new Rejection(

@@ -133,6 +133,12 @@ enum Metric {
             "The index up to which entries are applied on the node.",
             "group"),
     RAFT_PENDING(REPLICATION, GAUGE, "takhin_raft_pending", "Uncommitted entries in the node's Raft log.", "group"),
+    RAFT_COPIED(
+            REPLICATION,
+            COUNTER,
+            "takhin_raft_copied_bytes_total",
+            "Records that the node has copied from others to fill or repair its replica of a data group.",
+            "group"),
     RAFT_CHECKPOINT(
             REPLICATION,
             GAUGE,

@@ -188,14 +188,17 @@ public final class MetricsReader implements AutoCloseable {
         var meter = meters.find(topic.id());
         int leads = 0;
         long sizeBytes = 0;
+        long ledBytes = 0;
         for (int number = 0; number < topic.partitionCount(); number++) {
             var partition = topic.partition(number);
-            sizeBytes += backend.get().sizeBytes(partition);
+            long bytes = backend.get().sizeBytes(partition);
+            sizeBytes += bytes;
             if (backend.get().leader(partition) instanceof Outcome.Done<PartitionLeader>(var leader) && leader.here()) {
                 leads++;
+                ledBytes += bytes;
             }
         }
-        return meter.read(topic, leads, sizeBytes);
+        return meter.read(topic, leads, sizeBytes, ledBytes);
     }
 
     private Disk disk(MetadataImage image) {

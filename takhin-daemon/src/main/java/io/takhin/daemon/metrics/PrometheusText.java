@@ -126,6 +126,7 @@ public final class PrometheusText {
         raft(Metric.RAFT_COMMIT_INDEX, groups, RaftGroup::commitIndex);
         raft(Metric.RAFT_APPLIED_INDEX, groups, RaftGroup::appliedIndex);
         raft(Metric.RAFT_PENDING, groups, RaftGroup::pending);
+        raft(Metric.RAFT_COPIED, groups, RaftGroup::copiedBytes);
         var checkpointed =
                 groups.stream().filter(group -> group.checkpointAtMs() > 0).toList();
         raft(Metric.RAFT_CHECKPOINT, checkpointed, group -> group.checkpointAtMs() / MS_PER_SECOND);

@@ -37,7 +37,7 @@ final class TopicMeter {
     }
 
     /** The counters of a topic, in a reading with the state of its partitions. */
-    TopicMetrics read(TopicState topic, int leads, long sizeBytes) {
+    TopicMetrics read(TopicState topic, int leads, long sizeBytes, long ledBytes) {
         return new TopicMetrics(
                 topic.name(),
                 topic.partitionCount(),
@@ -49,7 +49,8 @@ final class TopicMeter {
                 bytesIn.sum(),
                 reads.sum(),
                 readErrors.sum(),
-                bytesOut.sum());
+                bytesOut.sum(),
+                ledBytes);
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.takhin.daemon.port;
 
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
@@ -31,6 +33,15 @@ public interface Metadata extends ClusterState {
      */
     CompletableFuture<Outcome<ClusterControl>> alterNodeConfigs(
             String node, ConfigChange change, ChangeOptions options);
+
+    /**
+     * Starts to move a data group, with all of its partitions, to other nodes. Only for a cluster whose replicas are
+     * {@linkplain ClusterControl#isPlaced placed}. The caller has checked that the nodes are voters.
+     */
+    default CompletableFuture<Outcome<ClusterControl>> reassign(int group, Reassignment wanted, ChangeOptions options) {
+        return CompletableFuture.completedFuture(
+                Outcome.reject(Rejection.Reason.INVALID_ASSIGNMENT, "every node has all partitions"));
+    }
 
     /** Changes users, ACLs, tokens or certificates. Every node uses the new state shortly after completion. */
     CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions options);

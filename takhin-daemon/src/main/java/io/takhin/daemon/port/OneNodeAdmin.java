@@ -74,7 +74,8 @@ public final class OneNodeAdmin implements ClusterAdmin {
                         node.rack().isEmpty() ? null : node.rack(),
                         node.listeners(),
                         0,
-                        0))
+                        0,
+                        null))
                 .toList();
         return new MembersList.Reply(leaders().leader(), 1, 0, members, null);
     }

@@ -9,6 +9,7 @@ import io.takhin.daemon.port.log.PartitionLeader;
 import io.takhin.daemon.port.log.PartitionReplicas;
 import io.takhin.daemon.port.log.PartitionStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -45,6 +46,14 @@ public interface Partitions extends ClusterState {
      */
     default long sizeBytes(PartitionId partition) {
         return status(partition) instanceof Outcome.Done<PartitionStatus>(var status) ? status.sizeBytes() : 0;
+    }
+
+    /**
+     * The size of the partitions without a replica on this node, in bytes, by the name of their topic. Completes within
+     * a second, without those whose leaders have not answered.
+     */
+    default CompletableFuture<Map<String, Long>> sizesElsewhere() {
+        return CompletableFuture.completedFuture(Map.of());
     }
 
     /** Whether this node leads a partition. Does not block, and is fast enough to be called before each read. */

@@ -163,7 +163,7 @@ class AdminMethodsIT {
         // Then
         assertTrue(well.healthy());
         assertEquals(
-                List.of(new Health.Reason("no-leader", "without a leader: 2 partitions, first orders-0")),
+                List.of(new Health.Reason("no-leader", "without a leader: 2 partitions, orders-0,1")),
                 leaderless.reasons());
         assertEquals(List.of(new Health.Reason("not-ready", "opening logs: 3 of 10")), starting.reasons());
         assertFalse(starting.ready());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderTransfer;
@@ -108,6 +109,8 @@ class MembershipIT {
         try (var cluster = new ClusterProcesses(directory, 5)) {
             // Given
             cluster.startVoters(1, 2, 3);
+            // Every voter gets all data, so that any two can be lost.
+            cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, true));
             for (int id : List.of(4, 5)) {
                 cluster.startNewcomer(id);
                 cluster.call(

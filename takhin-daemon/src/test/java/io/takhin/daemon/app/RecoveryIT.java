@@ -64,7 +64,7 @@ class RecoveryIT {
             var survey = DirectoryRecovery.inspect(List.of(replaced, cluster.data(1), cluster.data(2)));
             var nothing =
                     assertThrows(TakhinException.class, () -> DirectoryRecovery.inspect(List.of(replaced, replaced)));
-            var backup = DirectoryRecovery.force(cluster.data(2), false);
+            var backup = DirectoryRecovery.force(cluster.data(2), false).backup();
             cluster.start(2);
             cluster.await("node 2 alone", () -> cluster.health(2).ready());
             cluster.start(1);

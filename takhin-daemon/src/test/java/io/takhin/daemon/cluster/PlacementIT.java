@@ -54,7 +54,6 @@ class PlacementIT {
             write(cluster, before, "a");
 
             // When
-            balance(cluster, false);
             add(cluster, 4);
             add(cluster, 5);
             awaitPlaced(cluster, before, 5);
@@ -101,7 +100,6 @@ class PlacementIT {
             }
 
             // When
-            balance(cluster, false);
             for (int id = 4; id <= 6; id++) {
                 add(cluster, id);
             }
@@ -125,8 +123,12 @@ class PlacementIT {
 
     @Test
     void distributesTheReplicasOfAnExistingClusterOnRequest() throws Exception {
-        try (var cluster = RaftCluster.start(directory, 5, 2)) {
-            // Given
+        try (var cluster = RaftCluster.start(directory, 3, 2)) {
+            // Given: as after an upgrade
+            cluster.node(2).admin().balance(new ClusterBalance.Request(false, true), TIMEOUT);
+            add(cluster, 4);
+            add(cluster, 5);
+
             var topic = create(cluster, "orders", 10);
             write(cluster, topic, "a");
             assertEquals(List.of(1, 2, 3, 4, 5), replicas(cluster, topic.partition(0)));
@@ -190,7 +192,6 @@ class PlacementIT {
         try (var cluster = RaftCluster.start(directory, 5, 5)) {
             // Given
             var topic = create(cluster, "orders", 10);
-            balance(cluster, false);
             awaitPlaced(cluster, topic, 5);
             write(cluster, topic, "a");
             var lost = cluster.node(1).metadata().control().placed().stream()
@@ -200,7 +201,7 @@ class PlacementIT {
                     .orElseThrow();
             int survivor = lost.nodes().getFirst();
             var name = "data-" + lost.group();
-            var request = new ClusterRecoverGroup.Request(name, false);
+            var request = new ClusterRecoverGroup.Request(name, false, null);
             var refused = assertThrows(
                     TakhinException.class, () -> cluster.node(1).admin().recover(request, TIMEOUT));
             for (var partition : topic.partitions().toList()) {
@@ -234,6 +235,19 @@ class PlacementIT {
                     awaitValues(List.of("0=a", "1=b"), cluster.node(2), id);
                 }
             }
+
+            // When: the lost nodes return
+            cluster.startNode(4);
+            cluster.startNode(5);
+
+            // Then: they give up the old group, and the new one gets all its replicas
+            cluster.awaitReady();
+            RaftFixture.await(
+                    "three replicas of each partition",
+                    TIMEOUT,
+                    () -> topic.partitions()
+                                    .allMatch(id -> replicas(cluster, id).size() == 3)
+                            && cluster.node(5).raftGroups().data(lost.group()).isEmpty());
         }
     }
 

@@ -33,7 +33,7 @@ final class RaftCluster implements AutoCloseable {
     private final Map<Integer, String> voters = new TreeMap<>();
     private final Map<Integer, RaftBackend> running = new TreeMap<>();
     /** The free space on the disks of all nodes. */
-    private volatile long freeBytes = 2 * RESERVE_BYTES;
+    private volatile long freeBytes = 1L << 40;
 
     /** How far the clocks of all nodes are ahead. */
     private volatile Duration ahead = Duration.ZERO;
@@ -138,10 +138,14 @@ final class RaftCluster implements AutoCloseable {
     }
 
     void awaitReady() {
-        running.forEach((id, node) -> RaftFixture.await(
-                "node " + id + " ready: " + node.cluster().notReadyReason(),
-                PATIENCE,
-                () -> node.cluster().ready()));
+        running.forEach((id, node) -> {
+            try {
+                RaftFixture.await(
+                        "node " + id + " ready", PATIENCE, () -> node.cluster().ready());
+            } catch (AssertionError e) {
+                throw new AssertionError("node " + id + ": " + node.cluster().notReadyReason(), e);
+            }
+        });
     }
 
     /** The node that leads a partition, once all running nodes agree on it. */

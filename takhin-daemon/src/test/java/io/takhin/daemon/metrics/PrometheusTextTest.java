@@ -36,8 +36,8 @@ class PrometheusTextTest {
                     31_500,
                     List.of(new Latency.Bucket(480, 3), new Latency.Bucket(5000, 3), new Latency.Bucket(20_000, 1))),
             List.of(
-                    new TopicMetrics("clicks", 1, 0, 0, 0, 0, 0, 0, 0, 0, 0),
-                    new TopicMetrics("orders", 6, 2, 123_456, 40, 1, 4000, 99_000, 17, 2, 55_000)),
+                    new TopicMetrics("clicks", 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
+                    new TopicMetrics("orders", 6, 2, 123_456, 40, 1, 4000, 99_000, 17, 2, 55_000, 41_000)),
             12,
             List.of(new RaftGroup(
                     "data-0",
@@ -48,7 +48,8 @@ class PrometheusTextTest {
                     999,
                     3,
                     List.of(new RaftGroup.Follower("2", 990, 12)),
-                    1_769_860_790_500L)),
+                    1_769_860_790_500L,
+                    4096)),
             new NodeMetrics.Disk(123_456, 5_000_000, 9_000_000, 1_000_000),
             new ProcessMetrics(
                     2, 1250, 64_000_000, 512_000_000, 1_000_000, 9, 33, 41, 120, 4096, 700, 65_530, 96_000_000),

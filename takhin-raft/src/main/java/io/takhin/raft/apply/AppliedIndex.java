@@ -22,6 +22,11 @@ public final class AppliedIndex {
         return future.copy();
     }
 
+    /** Completes all present and later waits, because the replica was removed: others answer for its group. */
+    public void abandon() {
+        advance(Long.MAX_VALUE);
+    }
+
     /** Completes all waits for entries up to this one. Called only by the thread that applies entries. */
     void advance(long index) {
         applied = Math.max(applied, index);

@@ -163,6 +163,21 @@ public final class AppliedState {
         }
     }
 
+    /** Applies the entries of the log up to an index that are not known to be committed; Ratis skips them later. */
+    void applyAhead(RaftGroupMachine.History log, long lastIndex) throws IOException {
+        exclusively(() -> {
+            for (long index = last.index() + 1; index <= lastIndex; index++) {
+                var entry = log.entry(index);
+                if (entry.isPresent()) {
+                    var _ = apply(
+                            new LogPosition(entry.get().term(), index),
+                            entry.get().bytes());
+                    included = last;
+                }
+            }
+        });
+    }
+
     /** Records an entry that is not for the machine; false if the machine has a later one. */
     public boolean passed(LogPosition at) {
         lockState();

@@ -3,7 +3,9 @@ package io.takhin.raft.apply;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
+import io.takhin.raft.checkpoint.Checkpoint;
 import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.file.RaftGroupSeed;
 import io.takhin.raft.group.LocalSubmitter;
 import java.io.IOException;
 import java.util.Collection;
@@ -171,8 +173,29 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         if (state.isCopying()) {
             return;
         }
+        machine.recover(history());
+    }
+
+    private AppliedHistory history() throws IOException {
         var division = getServer().join().getDivision(RatisForms.group(id));
-        machine.recover(new AppliedHistory(state, checkpointer, division.getRaftLog(), events.peers(id)));
+        return new AppliedHistory(state, checkpointer, division.getRaftLog(), events.peers(id));
+    }
+
+    /** The position of the last entry in the log, or of the newest checkpoint if that is later. */
+    public LogPosition logEnd() throws IOException {
+        var last = history().log().getLastEntryTermIndex();
+        var applied = state.last();
+        return last == null || last.getIndex() < applied.index()
+                ? applied
+                : new LogPosition(last.getTerm(), last.getIndex());
+    }
+
+    /**
+     * Applies all entries in the log, committed or not. Only for a group that has lost its majority and is not used
+     * again: this replica may differ from the others afterwards. Blocks.
+     */
+    public void applyUncommitted() throws IOException {
+        state.applyAhead(history(), logEnd().index());
     }
 
     /**
@@ -194,8 +217,9 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
-        if (firstInLog.getIndex() <= 0) {
-            // This replica is new, and the leader's log is complete: nothing to copy.
+        if (firstInLog.getIndex() <= 0 && firstInLog.getTerm() <= RaftGroupSeed.TERM) {
+            // This replica is new, and the leader's log is complete: nothing to copy. A group that began in a later
+            // term may have taken over records from another one, which only its checkpoint leads to.
             return CompletableFuture.completedFuture(null);
         }
         var leader = role.getFollowerInfo().getLeaderInfo().getId();
@@ -207,9 +231,13 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         }
     }
 
-    private TermIndex copy(RaftPeerProto leader, TermIndex firstInLog) {
+    private @Nullable TermIndex copy(RaftPeerProto leader, TermIndex firstInLog) {
+        var source = events.source(id, RatisForms.member(ProtoUtils.toRaftPeer(leader)));
+        if (firstInLog.getIndex() <= 0 && !hasCheckpoint(source)) {
+            return null;
+        }
         try {
-            var copied = state.install(events.source(id, RatisForms.member(ProtoUtils.toRaftPeer(leader))));
+            var copied = state.install(source);
             copiedFor = firstInLog.getIndex();
             return RatisForms.at(copied);
         } catch (UnsupportedLevelException e) {
@@ -225,6 +253,19 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
                     .log("The leader's checkpoint can't be copied; the copy resumes with the leader's"
                             + " next notification");
             throw new CompletionException("the leader's checkpoint can't be copied", e);
+        }
+    }
+
+    /** Whether a leader has a checkpoint that is newer than the state of this replica. */
+    private boolean hasCheckpoint(RaftGroupMachine.Source leader) {
+        try {
+            return Checkpoint.read(leader.ask(machine.checkpointQuestion()))
+                            .at()
+                            .index()
+                    > lastApplied();
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("group", name()).setCause(e).log("The leader has no checkpoint to copy");
+            return false;
         }
     }
 

@@ -24,8 +24,8 @@ import org.apache.ratis.util.FileUtils;
  */
 public final class RaftGroupSeed {
 
-    /** Not 0: Ratis treats an entry with term 0 and index 0 as no entry. */
-    private static final long TERM = 1;
+    /** The first term of a cluster's initial groups. Not 0: Ratis treats term 0 at index 0 as no entry. */
+    public static final long TERM = 1;
 
     private static final String CURRENT = "current";
 

@@ -128,7 +128,7 @@ public final class RaftNode implements AutoCloseable {
     public void remove(UUID group) throws IOException {
         var id = RatisForms.group(group);
         change(GroupManagementRequest.newRemove(clientId, server.getId(), calls.incrementAndGet(), id, false, true));
-        machines.remove(id);
+        requireNonNull(machines.remove(id)).appliedIndex().abandon();
     }
 
     private void change(GroupManagementRequest request) throws IOException {

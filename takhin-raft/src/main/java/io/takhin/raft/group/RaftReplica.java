@@ -45,6 +45,9 @@ public class RaftReplica {
     /** A longer election has no majority, and clients should try other nodes. */
     private static final long ELECTION_MS_MAX = 1000;
 
+    /** After this time without a leader, the candidate that a node has voted for is not expected to win. */
+    private static final long VOTE_MS_MAX = 5000;
+
     private final RaftNode node;
     private final RaftGroupId id;
     private final RaftGroupStateMachine states;
@@ -142,6 +145,17 @@ public class RaftReplica {
         }
     }
 
+    /** Whether the replica has ended by itself or was closed. It accepts no entries. */
+    public final boolean isStopped() {
+        return division().getInfo().getLifeCycleState().isClosingOrClosed();
+    }
+
+    /** Whether this node is a member according to its own log. One that is being added copies the records first. */
+    public final boolean isMember() {
+        var division = division();
+        return division.getRaftConf().getPeer(division.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+    }
+
     /** The commit index known to this node. */
     public final long lastCommitted() {
         return division().getRaftLog().getLastCommittedIndex();
@@ -203,7 +217,8 @@ public class RaftReplica {
             int term = Math.toIntExact(info.getCurrentTerm());
             var now = new Leadership(leader(), term);
             if (now.leader.isEmpty()) {
-                var chosen = Votes.given(division).stream().mapToInt(RatisForms::nodeId);
+                var chosen = Votes.given(division).filter(_ -> leaderlessMs() < VOTE_MS_MAX).stream()
+                        .mapToInt(RatisForms::nodeId);
                 now = new Leadership(chosen.findFirst(), term);
             } else if (now.leader.getAsInt() != nodeId() && !now.equals(followed)) {
                 now = new Leadership(OptionalInt.empty(), term);

@@ -12,6 +12,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.impl.Votes;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,12 @@ public final class ReplicaMaintenance {
 
     /** Purges the log up to the newest checkpoint; a failure is retried after the next checkpoint. */
     public void purgeLog() {
+        if (node.findDivision(id)
+                .filter(known -> known.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
+                .isEmpty()) {
+            // A replica that is being added has no log to purge yet.
+            return;
+        }
         var request = SnapshotManagementRequest.newCreate(
                 clientId, node.server().getId(), id, calls.incrementAndGet(), PURGE_TIMEOUT_MS, 1);
         var _ = node.server().snapshotManagementAsync(request).whenComplete((reply, failure) -> {

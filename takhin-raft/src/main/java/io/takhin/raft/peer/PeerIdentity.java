@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     incarnations of a node is the one that the cluster added
  * @param start drawn at each start: two processes that share all else run with copies of one directory
  * @param address where its peers reach it, {@code host:port}
- * @param lastEntries the index of the last entry on its disk, by Raft group; without those whose log is not open yet
+ * @param lastEntries the index of the last entry on its disk, by Raft group; empty until all logs are open
  * @param incomplete true if partitions of it lack records, null otherwise
  */
 public record PeerIdentity(

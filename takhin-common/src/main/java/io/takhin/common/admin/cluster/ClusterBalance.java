@@ -2,6 +2,7 @@ package io.takhin.common.admin.cluster;
 
 import io.takhin.common.json.Doc;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Method cluster.balance. */
 public final class ClusterBalance {
@@ -30,7 +31,11 @@ public final class ClusterBalance {
             List<Move> moves,
 
             @Doc("The size of the records to copy, in bytes.")
-            long copiedBytes) {
+            long copiedBytes,
+
+            @Doc("How long the copies take at the bandwidth of raft.copyBytesPerSecond, in ms; absent without a limit.")
+            @Nullable
+            Long copyMs) {
 
         /** Copies the list. */
         public Reply {

@@ -8,7 +8,7 @@ public record Health(
         @Doc("Whether the cluster is healthy.") boolean healthy,
         @Doc("Whether the answering node is ready.") boolean ready,
 
-        @Doc("How many more voters the cluster can lose without losing the quorum.")
+        @Doc("How many more voters the cluster can lose, whichever they are, without losing a quorum.")
         int tolerance,
 
         @Doc("The number of voters.") int voters,

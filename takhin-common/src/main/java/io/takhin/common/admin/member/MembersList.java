@@ -84,7 +84,11 @@ public final class MembersList {
             int replicas,
 
             @Doc("The size of the records that it has replicas of, in bytes.")
-            long storedBytes) {
+            long storedBytes,
+
+            @Doc("The size of the records of the data groups that it is copying, in bytes; absent if there are none.")
+            @Nullable
+            Long copyingBytes) {
 
         /** Sorts the listeners. */
         public Member {

@@ -26,7 +26,10 @@ public record RaftGroup(
         List<Follower> followers,
 
         @Doc("Time of the newest checkpoint on this node, in ms since the epoch; 0 without one.")
-        long checkpointAtMs) {
+        long checkpointAtMs,
+
+        @Doc("What this replica has copied from other nodes outside the Raft log since it was opened, in bytes.")
+        long copiedBytes) {
 
     /** Copies the list. */
     public RaftGroup {

@@ -25,7 +25,10 @@ public record TopicMetrics(
         long reads,
 
         @Doc("Read requests that were refused or failed.") long readErrors,
-        @Doc("Bytes of batches read from the node.") long bytesOut) {
+        @Doc("Bytes of batches read from the node.") long bytesOut,
+
+        @Doc("Size of the segments of the partitions that the node leads, in bytes.")
+        long ledBytes) {
 
     /** Bytes appended and read since the node's start. */
     public long bytes() {

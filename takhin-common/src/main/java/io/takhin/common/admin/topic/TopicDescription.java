@@ -17,14 +17,16 @@ public record TopicDescription(
     @Doc("A partition.")
     public record Partition(
             @Doc("Its number, from 0.") int partition,
-            @Doc("Its data group, which never changes.") int group,
+
+            @Doc("Its data group. It changes when a group is split or recovered.")
+            int group,
 
             @Doc("The leader's node id; absent when there is none.") @Nullable
             String leader,
 
             @Doc("The leader epoch.") int leaderEpoch,
 
-            @Doc("The nodes with a replica: those of its assignment if it has one. All voters store the records.")
+            @Doc("The nodes with a replica. While all voters store everything: those of its assignment, if it has one.")
             List<String> replicas,
 
             @Doc("The in-sync replicas.") List<String> inSync,
@@ -36,12 +38,15 @@ public record TopicDescription(
             @Doc("The last stable offset, where read-committed consumers stop.")
             long stableOffset,
 
-            @Doc("Size of its segments on the answering node, in bytes.")
+            @Doc("Size of its segments on the answering node, or on its leader if that has no replica, in bytes.")
             long sizeBytes,
 
             @Doc("The nodes that a client assigned to it, members or not; empty without an assignment.")
             List<String> assigned,
 
             @Doc("Why the answering node's replica is offline; absent if it is online.") @Nullable
-            String offline) {}
+            String offline,
+
+            @Doc("The nodes that its replicas are moving to; absent if they do not move.") @Nullable
+            List<String> movingTo) {}
 }

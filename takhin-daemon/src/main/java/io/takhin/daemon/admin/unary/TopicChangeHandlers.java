@@ -86,7 +86,10 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                     ErrorCode.CONFLICT,
                     "topic " + topic.name() + " exists and differs: " + String.join(", ", differences));
         }
-        return new TopicCreate.Reply(Change.UNCHANGED, requested.dryRun(), TopicSummaries.summary(backend, topic));
+        return new TopicCreate.Reply(
+                Change.UNCHANGED,
+                requested.dryRun(),
+                TopicSummaries.summary(backend, topic, backend.sizesElsewhere().join()));
     }
 
     /** Compares effective values: a config that is set to its default equals one that is not set. */
@@ -203,7 +206,8 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         // Before the deletion, which removes the logs.
         long sizeBytes = backend.metadata()
                 .topic(name)
-                .map(topic -> TopicSummaries.sizeBytes(backend, topic))
+                .map(topic -> TopicSummaries.sizeBytes(
+                        backend, topic, backend.sizesElsewhere().join()))
                 .orElse(0L);
         return switch (call.outcome(backend.delete(name, call.options(request.dryRun())))) {
             case Outcome.Done<TopicState>(var topic) ->

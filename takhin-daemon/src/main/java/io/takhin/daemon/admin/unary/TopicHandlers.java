@@ -33,9 +33,11 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
             new PartitionReplicas(OptionalInt.empty(), -1, List.of(), List.of());
 
     public TopicList.Reply list(TopicList.Request request, Call call) {
-        return new TopicList.Reply(call.read(backend.refresh(call.left())).topicsByName().stream()
+        var image = call.read(backend.refresh(call.left()));
+        var elsewhere = backend.sizesElsewhere().join();
+        return new TopicList.Reply(image.topicsByName().stream()
                 .filter(topic -> request.internal() || !TopicSummaries.isInternal(topic))
-                .map(topic -> TopicSummaries.summary(backend, topic))
+                .map(topic -> TopicSummaries.summary(backend, topic, elsewhere))
                 .toList());
     }
 
@@ -64,8 +66,9 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
     private TopicDescription.Partition partition(
             TopicState topic, int number, List<Outcome<PartitionStatus>> statuses, Map<PartitionId, String> offline) {
         var id = topic.partition(number);
+        var placement = backend.metadata().control().placed(topic.groups().get(number));
         var replicas = backend.replicas(id) instanceof Outcome.Done<PartitionReplicas>(var found)
-                ? found.inAssignedOrder(topic.assigned(), number)
+                ? found.reported(topic, number, placement.orElse(null))
                 : UNKNOWN_REPLICAS;
         var status = statuses.get(number) instanceof Outcome.Done<PartitionStatus>(var found)
                 ? found
@@ -84,7 +87,12 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
                 status.lastStableOffset(),
                 status.sizeBytes(),
                 ids(topic.assigned().of(number)),
-                offline.get(id));
+                offline.get(id),
+                placement
+                        .filter(next -> !next.nodes()
+                                .equals(replicas.replicas().stream().sorted().toList()))
+                        .map(next -> ids(next.ordered(next.nodes())))
+                        .orElse(null));
     }
 
     private static List<String> ids(List<Integer> nodes) {

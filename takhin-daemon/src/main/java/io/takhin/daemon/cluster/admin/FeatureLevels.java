@@ -71,6 +71,10 @@ final class FeatureLevels {
         int level = nodes().stream().mapToInt(NodeRelease::featureLevel).min().orElse(0);
         if (level > groups.image().featureLevel()) {
             metadata.propose(new MetadataCommand.RaiseFeatureLevel(level, version));
+            if (level >= FeatureLevel.PLACEMENT) {
+                // Only new clusters distribute their replicas without being asked.
+                metadata.propose(new MetadataCommand.Balance(true, metadata.voters()));
+            }
             var _ = raiseDataGroups(level).whenComplete((_, _) -> endForming(level));
         }
         endForming(level);

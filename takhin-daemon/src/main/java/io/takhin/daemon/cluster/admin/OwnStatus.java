@@ -50,7 +50,8 @@ record OwnStatus(
                 self.listeners(),
                 self.rack(),
                 placed.get(),
-                groups.complete());
+                groups.complete(),
+                ports.space().spareBytes());
     }
 
     /** The members that this node knows. */

@@ -18,6 +18,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
@@ -38,20 +39,25 @@ import io.takhin.daemon.cluster.membership.RemovalDetector;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.BalanceRequests;
 import io.takhin.daemon.cluster.placement.GroupRecovery;
+import io.takhin.daemon.cluster.placement.MemberDriver;
 import io.takhin.daemon.cluster.placement.PlacementDriver;
-import io.takhin.daemon.cluster.placement.PlacementPlanner;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.verify.ReplicaHashes;
 import io.takhin.daemon.cluster.verify.Verification;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.PlacementMachine;
+import io.takhin.daemon.core.metadata.TopicDistribution;
+import io.takhin.daemon.core.placement.PlacementPlanner;
 import io.takhin.daemon.port.ClusterAdmin;
 import io.takhin.daemon.port.NodeCondition;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -77,8 +83,8 @@ public final class RaftAdmin implements ClusterAdmin {
     private final OwnStatus own;
     private final MemberMonitor monitor;
     private final DataGroupLocations locations;
-    private final PlacementDriver mover;
-    private final PlacementPlanner planner;
+    private final MemberDriver mover;
+    private final PlacementDriver placement;
     private final LeaderBalancer balancer;
     private final ChangeDriver driver;
     private final AddressUpdater addresses;
@@ -119,15 +125,16 @@ public final class RaftAdmin implements ClusterAdmin {
         this.removal = new RemovalDetector(groups.metadata(), options, ports.faults()::removed);
         this.monitor = new MemberMonitor(groups.metadata(), peers, this::statusReceived);
         this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);
-        this.mover = new PlacementDriver(groups, monitor);
-        this.planner = new PlacementPlanner(
+        this.mover = new MemberDriver(groups, monitor);
+        this.placement = new PlacementDriver(
                 groups,
                 monitor,
                 locations,
                 metadata,
                 ids,
                 peers,
-                options.tuning().replaceAfter());
+                options.tuning().replaceAfter(),
+                this::status);
         this.balancer = new LeaderBalancer(groups, monitor, metadata, ports.condition(), clock);
         this.driver = new ChangeDriver(groups, monitor, metadata, clock);
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
@@ -141,8 +148,8 @@ public final class RaftAdmin implements ClusterAdmin {
         this.members = new MembershipRequests(
                 groups.metadata(), groups.signals(), monitor, joinClient, metadata, lag, emptying, clock);
         this.leaders = new LeaderRequests(groups, locations, monitor, metadata, emptying, clock);
-        this.balance = new BalanceRequests(planner, locations, metadata);
-        this.recovery = new GroupRecovery(groups, monitor, locations, metadata, planner, ids, peers);
+        this.balance = new BalanceRequests(placement, metadata, options.tuning().copiedBytesPerSecond());
+        this.recovery = new GroupRecovery(groups, monitor, metadata, placement, ids, peers);
         this.views = new MemberViews(groups, monitor, lag, locations, metadata, this::status);
         this.verification = new Verification(locations, peers);
         this.checkpoints = new CheckpointRequests(groups, locations, peers);
@@ -160,15 +167,15 @@ public final class RaftAdmin implements ClusterAdmin {
         return locations;
     }
 
-    /** The command that adds data groups with a number of replicas that none has; empty if it is not needed. */
-    public Optional<MetadataCommand> groupsWith(int replicas) {
-        return planner.groupsWith(replicas);
+    /** See {@link PlacementPlanner#groupsFor}. */
+    public Outcome<List<GroupPlacement>> groupsFor(int replicas) {
+        return placement.planner(groups.image()).groupsFor(replicas);
     }
 
     /** The rejection if some node can't host {@code more} partitions; empty if all can. */
     public Optional<Rejection> capacityRefusal(int more) {
         var image = groups.image();
-        var partitions = PlacementMachine.partitionsByNode(image);
+        var partitions = TopicDistribution.partitionsByNode(image);
         int nodes = Math.max(1, partitions.size());
         int share = partitions.isEmpty() ? more : more * Math.min(PlacementMachine.REPLICAS, nodes) / nodes + 1;
         return ports.capacity()
@@ -257,7 +264,7 @@ public final class RaftAdmin implements ClusterAdmin {
 
     /** Places data groups on nodes, if this node leads the metadata group. */
     public void placeDataGroups() {
-        planner.run();
+        placement.run();
     }
 
     /** Transfers all leadership of this node to other nodes, as far as possible. */
@@ -294,6 +301,9 @@ public final class RaftAdmin implements ClusterAdmin {
     public byte[] answer(RaftGroupMember<?> group, ReplicaQuery question) throws IOException {
         if (question instanceof ReplicaQuery.TakeCheckpoint take) {
             return CheckpointRequests.answer(group, take);
+        }
+        if (question instanceof ReplicaQuery.InspectLog inspect && group instanceof DataGroupMember data) {
+            return recovery.answer(data, inspect);
         }
         return Verification.answer(hashes, group, question);
     }

@@ -161,25 +161,16 @@ final class CatchUp {
     /** Answers the requests on the leader. */
     record Answerer(Replicas replicas) {
 
-        byte[] answer(ByteBuffer question) throws IOException {
-            var json = new byte[question.remaining()];
-            question.get(json);
-            return switch (RecordJson.read(json, ReplicaQuery.class, RecordJson.Unknown.REFUSE)) {
-                case ReplicaQuery.StartOffset(var id, var number) ->
-                    ByteBuffer.allocate(Long.BYTES)
-                            .putLong(start(new PartitionId(id, number)))
-                            .array();
-                case ReplicaQuery.Records(var id, var number, var offset, var bytesMax) ->
-                    records(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES));
-                case ReplicaQuery.NewestCheckpoint other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.Hello other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.Join other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.Admit other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.Extents other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.TakeCheckpoint other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.Hash other -> throw new IOException("not for the group: " + other);
-                case ReplicaQuery.OnPartition other -> throw new IOException("not for the group: " + other);
-            };
+        byte[] answer(ReplicaQuery query) throws IOException {
+            if (query instanceof ReplicaQuery.StartOffset(var id, var number)) {
+                return ByteBuffer.allocate(Long.BYTES)
+                        .putLong(start(new PartitionId(id, number)))
+                        .array();
+            }
+            if (query instanceof ReplicaQuery.Records(var id, var number, var offset, var bytesMax)) {
+                return records(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES));
+            }
+            throw new IOException("not for the group: " + query);
         }
 
         private ReplicaLog online(PartitionId partition) throws IOException {

@@ -21,8 +21,10 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -42,6 +44,7 @@ public final class DataGroup implements ClusterMachine {
     private final Signals signals;
     private final FaultHandler faults;
     private final DataMachine machine;
+    private final ReplicaCopies copies;
     private volatile DataGroupImage image;
     /** The image of the newest checkpoint on disk. */
     private volatile DataGroupImage checkpointed;
@@ -53,6 +56,7 @@ public final class DataGroup implements ClusterMachine {
     /** A group without entries. */
     public DataGroup(int group, Replicas replicas, Signals signals, FaultHandler faults) {
         this.replicas = replicas;
+        this.copies = replicas.copies();
         this.signals = signals;
         this.faults = faults;
         this.machine = new DataMachine(replicas.store()::segmentBytes);
@@ -63,6 +67,11 @@ public final class DataGroup implements ClusterMachine {
     /** The newest state. Thread-safe. */
     public DataGroupImage image() {
         return image;
+    }
+
+    /** What this replica copies from other nodes. */
+    public ReplicaCopies copies() {
+        return copies;
     }
 
     /** The log format of a command. */
@@ -236,11 +245,16 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public void install(long index, byte[] body, Source leader, long ageMs) throws IOException {
+        if (!copies.run(() -> install(read(body).image(), copies.from(leader), ageMs))) {
+            throw new IOException(ReplicaCopies.ENDED);
+        }
+    }
+
+    private void install(DataGroupImage target, Source leader, long ageMs) throws IOException {
         boolean resumed = beforeInstall != null;
         if (!resumed) {
             beforeInstall = image;
         }
-        var target = read(body).image();
         var known = image;
         replace(target);
         replicas.take(
@@ -300,7 +314,7 @@ public final class DataGroup implements ClusterMachine {
             return;
         }
         try {
-            new CatchUp(replicas.limited(leader), id).run(replicas.log(id), target.partition(id));
+            new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
         } catch (CatchUp.UnreachableException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -333,6 +347,10 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public void recover(History history) {
+        copies.run(() -> recoverOffline(history));
+    }
+
+    private void recoverOffline(History history) {
         var offline = offline().stream().filter(id -> !replicas.isEnding(id)).toList();
         emptied.retainAll(offline);
         if (!offline.isEmpty()) {
@@ -341,7 +359,7 @@ public final class DataGroup implements ClusterMachine {
             var bySize = offline.stream().collect(Collectors.partitioningBy(id -> records(now, id) > SMALL_RECORDS));
             for (var batch : List.of(bySize.get(false), bySize.get(true))) {
                 if (!batch.isEmpty()) {
-                    new ReplicaRecovery(this::image, replicas, machine, history, emptied, faults).run(batch);
+                    new ReplicaRecovery(this::image, replicas, copies, machine, history, emptied, faults).run(batch);
                 }
             }
         }
@@ -354,7 +372,25 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public byte[] answer(ByteBuffer question) throws IOException {
-        return new CatchUp.Answerer(replicas).answer(question);
+        var query = ReplicaQuery.read(question, RecordJson.Unknown.REFUSE);
+        return query instanceof ReplicaQuery.TopicSizes
+                ? RecordJson.toBytes(new ReplicaQuery.Sizes(sizes()))
+                : new CatchUp.Answerer(replicas).answer(query);
+    }
+
+    /** The size of each topic's partitions in this group on this node, in bytes, by its name. Thread-safe. */
+    public Map<String, Long> sizes() {
+        var now = image;
+        var sizes = new HashMap<String, Long>();
+        for (var placed : now.topics()) {
+            sizes.put(
+                    placed.topic().name(),
+                    now.partitionsOf(placed.topic())
+                            .flatMap(id -> replicas.online(id).stream())
+                            .mapToLong(ReplicaLog::sizeBytes)
+                            .sum());
+        }
+        return sizes;
     }
 
     /** Reads the body of a checkpoint. */

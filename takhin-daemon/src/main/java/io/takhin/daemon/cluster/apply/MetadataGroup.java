@@ -196,6 +196,7 @@ public final class MetadataGroup implements ClusterMachine {
             case MetadataCommand.StartRegrouping start -> CommandReply.value(0, index);
             case MetadataCommand.EndRegrouping end -> CommandReply.value(0, index);
             case MetadataCommand.ReplaceGroup replace -> CommandReply.value(0, index);
+            case MetadataCommand.ReassignGroup reassign -> CommandReply.value(0, index);
             case MetadataCommand.Balance balance -> CommandReply.value(0, index);
             case MetadataCommand.PlaceGroups place -> CommandReply.value(0, index);
             case MetadataCommand.HoldLeaders hold -> CommandReply.value(0, index);

@@ -7,6 +7,7 @@ import io.takhin.raft.peer.PeerMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +33,15 @@ public sealed interface ReplicaQuery {
                     Extents _,
                     Hash _,
                     TakeCheckpoint _,
-                    OnPartition _ -> false;
+                    OnPartition _,
+                    InspectLog _,
+                    Elected _,
+                    TopicSizes _ -> false;
         };
     }
 
-    private static ReplicaQuery read(ByteBuffer json, RecordJson.Unknown unknown) {
+    /** Reads a question. */
+    static ReplicaQuery read(ByteBuffer json, RecordJson.Unknown unknown) {
         var bytes = new byte[json.remaining()];
         json.duplicate().get(bytes);
         return RecordJson.read(bytes, ReplicaQuery.class, unknown);
@@ -112,6 +117,31 @@ public sealed interface ReplicaQuery {
      * @param problem why the last checkpoint failed, empty if it did not
      */
     record Checkpointed(long applied, long index, String problem) {}
+
+    /**
+     * Requests the {@link LogEnd} of a data group that has lost its majority. With {@code apply}, the replica first
+     * applies all of its log, since the last entries may have been committed without its knowledge.
+     */
+    record InspectLog(boolean apply) implements ReplicaQuery {}
+
+    /**
+     * The end of a replica's Raft log.
+     *
+     * @param term the term of its last entry
+     * @param index the index of that entry
+     * @param voters the voters in its newest configuration
+     * @param complete whether the node has all records that it has applied
+     */
+    record LogEnd(long term, long index, List<Integer> voters, boolean complete) {}
+
+    /** Tells that a node leads another data group now, so that its status is requested without delay. */
+    record Elected(int nodeId) implements ReplicaQuery {}
+
+    /** Requests the {@link Sizes} of a data group's topics. */
+    record TopicSizes() implements ReplicaQuery {}
+
+    /** The size of each topic's partitions in a data group, in bytes, by the topic's name. */
+    record Sizes(Map<String, Long> bytes) {}
 
     /** An offset range of a partition. */
     record Extent(TopicId id, int partition, long startOffset, long endOffset) {}

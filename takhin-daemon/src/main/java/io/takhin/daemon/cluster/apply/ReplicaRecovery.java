@@ -31,6 +31,7 @@ final class ReplicaRecovery {
 
     private final Supplier<DataGroupImage> newest;
     private final Replicas replicas;
+    private final ReplicaCopies copies;
     private final DataMachine machine;
     private final RaftGroupMachine.History history;
     private final Set<PartitionId> emptied;
@@ -46,6 +47,7 @@ final class ReplicaRecovery {
     ReplicaRecovery(
             Supplier<DataGroupImage> newest,
             Replicas replicas,
+            ReplicaCopies copies,
             DataMachine machine,
             RaftGroupMachine.History history,
             Set<PartitionId> emptied,
@@ -54,6 +56,7 @@ final class ReplicaRecovery {
         this.emptied = emptied;
         this.newest = newest;
         this.replicas = replicas;
+        this.copies = copies;
         this.machine = machine;
         this.history = history;
         this.image = DataGroupImage.empty(newest.get().group());
@@ -122,7 +125,7 @@ final class ReplicaRecovery {
         var failure = new DamagedLogException(replicas.problem(partition).orElse("its log is damaged"));
         for (var peer : history.peers()) {
             try {
-                var source = new CatchUp(replicas.limited(peer), partition);
+                var source = new CatchUp(copies.from(peer), partition);
                 source.requirePresent();
                 if (history.checkpoint().isPresent()) {
                     noteIncomplete(partition);
@@ -151,7 +154,7 @@ final class ReplicaRecovery {
                 + " are missing, and no other node has them");
         for (var peer : history.peers()) {
             try {
-                var source = new CatchUp(replicas.limited(peer), log.id());
+                var source = new CatchUp(copies.from(peer), log.id());
                 if (newest.get().has(log.id())) {
                     source.requirePresent();
                 }

@@ -11,7 +11,6 @@ import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
-import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -70,7 +70,7 @@ public final class Replicas {
 
     /** Uses a store that is not open yet. */
     public Replicas(ReplicaStore store) {
-        this(store, 0);
+        this(store, () -> 0);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Replicas {
      *
      * @param copiedBytesPerSecond 0 for none
      */
-    public Replicas(ReplicaStore store, long copiedBytesPerSecond) {
+    public Replicas(ReplicaStore store, LongSupplier copiedBytesPerSecond) {
         this.copies = new BandwidthLimit(copiedBytesPerSecond, new CountDownLatch(1));
         this.store = store;
         store.onDamage(this::damaged);
@@ -110,18 +110,9 @@ public final class Replicas {
         return owner == null || owner <= group;
     }
 
-    /** A peer whose answers arrive within the limit on copies. */
-    RaftGroupMachine.Source limited(RaftGroupMachine.Source peer) {
-        return question -> {
-            var answer = peer.ask(question);
-            try {
-                copies.await(answer.length);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            }
-            return answer;
-        };
+    /** The copies of one more data group. */
+    ReplicaCopies copies() {
+        return new ReplicaCopies(copies);
     }
 
     /** An operation on a log. */
@@ -326,6 +317,11 @@ public final class Replicas {
                     .log("The partition's replica on this node is online again");
             changed.accept(partition);
         }
+    }
+
+    /** Forgets the failures of logs that no data group on this node has any more. */
+    public void retainOffline(Predicate<PartitionId> isHere) {
+        offline.keySet().removeIf(isHere.negate());
     }
 
     /** The number of log failures since the start. */

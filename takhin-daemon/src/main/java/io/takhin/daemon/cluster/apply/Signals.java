@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Listeners for changes that this node learns of. Thread-safe. */
@@ -76,6 +77,11 @@ public final class Signals {
     /** To be called after one of them may have changed. Calls the listeners. */
     public void clusterChanged() {
         cluster.forEach(Runnable::run);
+    }
+
+    /** Calls the listeners of some partitions, on this thread. */
+    public void fireAll(Predicate<PartitionId> partitions) {
+        listeners.keySet().stream().filter(partitions).forEach(this::fire);
     }
 
     /** Calls the listeners of a partition, on this thread. */

@@ -59,6 +59,11 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         return machine().image().group();
     }
 
+    @Override
+    public boolean isGivenUp() {
+        return machine().copies().hasEnded();
+    }
+
     /** Collects appends into entries and proposes them while this node leads. */
     public Proposer proposer() {
         return proposer;

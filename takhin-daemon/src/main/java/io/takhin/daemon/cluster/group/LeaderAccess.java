@@ -21,6 +21,11 @@ interface LeaderAccess {
     /** Whether this node leads and has applied all entries of earlier terms. */
     boolean leads();
 
+    /** Whether this access has ended with its replica, so that retries are useless. */
+    default boolean isGivenUp() {
+        return false;
+    }
+
     /** The leader known to this node. */
     Optional<RaftMember> leaderMember();
 

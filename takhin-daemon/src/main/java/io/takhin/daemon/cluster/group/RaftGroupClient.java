@@ -76,10 +76,11 @@ public final class RaftGroupClient {
 
     private CompletableFuture<Outcome<byte[]>> send(ByteBuffer entry, long deadlineNanos) {
         return once(entry)
-                .thenCompose(
-                        outcome -> outcome instanceof Outcome.Rejected<byte[]>(var rejection) && isForLater(rejection)
-                                ? later(() -> send(entry, deadlineNanos), deadlineNanos, noLeader())
-                                : CompletableFuture.completedFuture(outcome));
+                .thenCompose(outcome -> outcome instanceof Outcome.Rejected<byte[]>(var rejection)
+                                && isForLater(rejection)
+                                && !group.isGivenUp()
+                        ? later(() -> send(entry, deadlineNanos), deadlineNanos, noLeader())
+                        : CompletableFuture.completedFuture(outcome));
     }
 
     private CompletableFuture<Outcome<byte[]>> once(ByteBuffer entry) {
@@ -107,7 +108,9 @@ public final class RaftGroupClient {
                 .completeOnTimeout(false, left, TimeUnit.NANOSECONDS)
                 .thenCompose(done -> done
                         ? CompletableFuture.completedFuture(Outcome.done(true))
-                        : later(() -> barrier(deadlineNanos), deadlineNanos, this.<Boolean>noLeader()));
+                        : group.isGivenUp()
+                                ? CompletableFuture.completedFuture(this.<Boolean>noLeader())
+                                : later(() -> barrier(deadlineNanos), deadlineNanos, this.<Boolean>noLeader()));
     }
 
     private <T> Outcome<T> noLeader() {

@@ -6,6 +6,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.core.placement.Voters;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.checkpoint.Checkpointer;
 import io.takhin.raft.group.RaftNode;
@@ -81,6 +82,12 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
     /** The members according to the last configuration entry in this node's log. */
     public final Membership membership() {
         return new Membership(addresses(voters()), addresses(listeners()));
+    }
+
+    /** The voters according to that entry, with its index. */
+    public final Voters configuration() {
+        return new Voters(
+                membershipIndex(), voters().stream().map(RaftMember::id).toList());
     }
 
     private static List<NodeAddress> addresses(List<RaftMember> members) {

@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.log.LogStore;
@@ -40,7 +41,15 @@ public final class RaftGroupReplicas {
     /** Creates the replicas without state; {@link #restore} loads it. */
     public RaftGroupReplicas(
             RaftOptions options, RaftPorts ports, RaftGroupIds ids, NodeThreads threads, RaftGroupEvents events) {
-        this.replicas = new Replicas(ports.logs(), options.tuning().copiedBytesPerSecond());
+        this.replicas = new Replicas(
+                ports.logs(),
+                () -> metadata()
+                        .machine()
+                        .newest()
+                        .image()
+                        .control()
+                        .number(options.nodeId(), ClusterControl.COPY_THROTTLE)
+                        .orElse(options.tuning().copiedBytesPerSecond()));
         replicas.onChange(signals::leadershipChanged);
         this.metadataLog = RaftFiles.log(NodeVolumes.raft(options.directory()), ids.metadata());
         this.metadata = group(

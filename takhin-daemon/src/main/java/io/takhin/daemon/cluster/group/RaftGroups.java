@@ -61,8 +61,8 @@ public final class RaftGroups {
                 .sum());
         this.replicas = replicas.replicas();
         this.signals = replicas.signals();
-        this.replicas.movesIf(topic ->
-                !image().control().placed().isEmpty() && image().topic(topic).isPresent());
+        this.replicas.movesIf(
+                topic -> image().control().isPlaced() && image().topic(topic).isPresent());
     }
 
     /** Adds a data group that this node has a replica of. */
@@ -90,6 +90,18 @@ public final class RaftGroups {
     /** A data group; empty if this node has no replica of it. */
     public Optional<DataGroupMember> data(int number) {
         return Optional.ofNullable(data.get(number));
+    }
+
+    /** The same without a replica that is being added or removed: requests go to the group's members then. */
+    public Optional<DataGroupMember> serving(int number) {
+        return data(number).filter(this::serves);
+    }
+
+    /** Whether requests are served by a replica on this node. */
+    public boolean serves(RaftGroupMember<?> group) {
+        return !(group instanceof DataGroupMember member)
+                || !image().control().isPlaced()
+                || (member.equals(data.get(member.number())) && member.isMember() && !member.isStopped());
     }
 
     /** All groups, the metadata group first. */
@@ -134,9 +146,9 @@ public final class RaftGroups {
         return each(RaftReplica::lastCommitted);
     }
 
-    /** The index of the last log entry of each open group, by name. */
+    /** The index of the last log entry of each group, by name; empty until all logs are open. */
     public Map<String, Long> lastEntries() {
-        return each(RaftReplica::lastEntry);
+        return all().allMatch(RaftReplica::isOpen) ? each(RaftReplica::lastEntry) : Map.of();
     }
 
     /** The index up to which each data group is applied here, by name; without those that lack records on this node. */
@@ -160,6 +172,7 @@ public final class RaftGroups {
     /** Completes when every data group has a leader, or after a timeout. */
     public CompletableFuture<Void> elected() {
         return CompletableFuture.allOf(data.values().stream()
+                .filter(this::serves)
                 .map(group -> group.leaderWait().elected())
                 .toArray(CompletableFuture[]::new));
     }

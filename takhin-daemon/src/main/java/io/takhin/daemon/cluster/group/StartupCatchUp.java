@@ -5,7 +5,7 @@ import io.takhin.raft.group.RaftReplica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -19,7 +19,7 @@ public final class StartupCatchUp {
     private final RaftGroups groups;
     private final BooleanSupplier closed;
     private final Runnable done;
-    private final Set<String> lagging = new ConcurrentSkipListSet<>();
+    private final Set<RaftGroupMember<?>> lagging = ConcurrentHashMap.newKeySet();
 
     /**
      * Starts with all groups lagging, until {@link #start} and an answer of their leaders. {@code done} runs after the
@@ -29,7 +29,7 @@ public final class StartupCatchUp {
         this.done = done;
         this.groups = groups;
         this.closed = closed;
-        groups.all().map(RaftReplica::name).forEach(lagging::add);
+        groups.all().forEach(lagging::add);
     }
 
     /** Checks the groups until all have caught up. */
@@ -39,8 +39,8 @@ public final class StartupCatchUp {
 
     private void await(RaftGroupMember<?> group) {
         var _ = group.client().barrier(ATTEMPT).thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Done<Boolean>) {
-                if (lagging.remove(group.name()) && lagging.isEmpty()) {
+            if (outcome instanceof Outcome.Done<Boolean> || !groups.serves(group)) {
+                if (lagging.remove(group) && lagging.isEmpty()) {
                     done.run();
                 }
                 groups.signals().clusterChanged();
@@ -50,8 +50,12 @@ public final class StartupCatchUp {
         });
     }
 
-    /** The lagging groups, by name. */
+    /** The lagging groups, by name; without replicas that are being added or were removed. */
     public List<String> lagging() {
-        return List.copyOf(lagging);
+        return lagging.stream()
+                .filter(groups::serves)
+                .map(RaftReplica::name)
+                .sorted()
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
@@ -8,16 +9,20 @@ import io.takhin.daemon.cluster.group.RemoteDataGroup;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.placement.Voters;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leaders and members of all data groups, as known to this node: of its own replicas, and otherwise from what
@@ -37,6 +42,7 @@ public final class DataGroupLocations {
     private final RaftGroupIds ids;
     private final Peers peers;
     private final Map<String, Report> reports = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> applied = new ConcurrentHashMap<>();
     private final Map<Integer, Replicas> replicas = new ConcurrentHashMap<>();
 
     /** The nodes with a replica of a group on this node, determined at most every {@link #FRESH_NANOS}. */
@@ -47,8 +53,10 @@ public final class DataGroupLocations {
      *
      * @param leader its node id
      * @param led its report
+     * @param committed the newest committed configuration that a leader has reported, null for none
      */
-    public record Report(int leader, NodeStatus.Led led) {}
+    public record Report(
+            int leader, NodeStatus.Led led, @Nullable Voters committed) {}
 
     /** The locations as known to a node. */
     public DataGroupLocations(
@@ -64,13 +72,53 @@ public final class DataGroupLocations {
     public void statusReceived(NodeStatus status) {
         for (var led : status.led()) {
             if (led.term() != null) {
-                reports.merge(led.group(), new Report(status.nodeId(), led), DataGroupLocations::newer);
+                reports.merge(
+                        led.group(), new Report(status.nodeId(), led, led.configuration()), DataGroupLocations::newer);
             }
+        }
+        signalAppends(status);
+    }
+
+    /** Wakes the readers of partitions without a replica here whose leader has applied more since its last status. */
+    private void signalAppends(NodeStatus status) {
+        var image = groups.image();
+        var changed = new HashSet<Integer>();
+        for (var placement : image.control().placed()) {
+            var name = RaftGroupIds.dataName(placement.group());
+            long index = status.applied(name);
+            if (status.led().stream().anyMatch(led -> led.group().equals(name))
+                    && groups.serving(placement.group()).isEmpty()
+                    && !Objects.equals(applied.put(placement.group(), index), index)) {
+                changed.add(placement.group());
+            }
+        }
+        if (!changed.isEmpty()) {
+            groups.signals()
+                    .fireAll(id -> image.topic(id.topicId())
+                            .filter(topic -> id.partition() < topic.partitionCount()
+                                    && changed.contains(topic.groups().get(id.partition())))
+                            .isPresent());
         }
     }
 
     private static Report newer(Report known, Report next) {
-        return Objects.requireNonNull(next.led.term()) >= Objects.requireNonNull(known.led.term()) ? next : known;
+        if (Objects.requireNonNull(next.led.term()) < Objects.requireNonNull(known.led.term())) {
+            return known;
+        }
+        return next.committed == null ? new Report(next.leader, next.led, known.committed) : next;
+    }
+
+    /** Tells the other members that this node leads a data group, of which they may have no replica. */
+    public void announceLeadership() {
+        var metadata = groups.metadata();
+        if (groups.image().control().isPlaced()) {
+            metadata.members().stream()
+                    .filter(member -> member.id() != metadata.nodeId())
+                    .forEach(member -> {
+                        // A member that misses it learns of it with its next poll.
+                        var _ = peers.ask(metadata.id(), member, new ReplicaQuery.Elected(metadata.nodeId()));
+                    });
+        }
     }
 
     /** The newest report of a leader on another node. */
@@ -87,8 +135,6 @@ public final class DataGroupLocations {
      * @param inSync those of them that are reachable and hardly lag
      */
     public record Location(OptionalInt leader, int term, List<Integer> members, List<Integer> inSync) {
-
-        private static final Location UNKNOWN = new Location(OptionalInt.empty(), -1, List.of(), List.of());
 
         /** Copies the lists. */
         public Location {
@@ -140,15 +186,26 @@ public final class DataGroupLocations {
 
     /** The size of the records that a node has replicas of, in bytes. */
     public long storedBytes(int node) {
+        return hosted(node).mapToLong(this::sizeBytes).sum();
+    }
+
+    /** The size of the records of the data groups that a node is being added to, in bytes; empty for none. */
+    public OptionalLong copyingBytes(int node) {
+        return groups.image().control().placed().stream()
+                .filter(placement ->
+                        placement.adding(of(placement.group()).members()).contains(node))
+                .mapToLong(placement -> sizeBytes(placement.group()))
+                .reduce(Long::sum);
+    }
+
+    private IntStream hosted(int node) {
         return IntStream.range(0, groups.image().dataGroups())
-                .filter(number -> of(number).members().contains(node))
-                .mapToLong(this::sizeBytes)
-                .sum();
+                .filter(number -> isUsed(number) && of(number).members().contains(node));
     }
 
     /** The size of the records of a data group in bytes, 0 if it is unknown. */
     public long sizeBytes(int number) {
-        return groups.data(number)
+        return groups.serving(number)
                 .map(group -> lag.sizeBytes(group))
                 .orElseGet(() ->
                         report(number).map(report -> report.led.sizeBytes()).orElse(0L));
@@ -156,16 +213,13 @@ public final class DataGroupLocations {
 
     /** The number of data groups that a node has a replica of. */
     public int hostedBy(int node) {
-        return (int) IntStream.range(0, groups.image().dataGroups())
-                .filter(number -> of(number).members().contains(node))
-                .count();
+        return (int) hosted(node).count();
     }
 
     /** The leader of a data group, with its address. */
     public Optional<RaftMember> leader(int number) {
-        return groups.data(number)
+        return groups.serving(number)
                 .flatMap(RaftReplica::leaderMember)
-                // A replica that is being filled may not know its leader.
                 .or(() -> report(number)
                         .filter(report -> monitor.alive(report.leader))
                         .flatMap(report -> groups.metadata().members().stream()
@@ -175,22 +229,39 @@ public final class DataGroupLocations {
 
     /** Sends commands to the leader of a data group. */
     public RaftGroupClient client(int number) {
+        // A replica on this node can leave a placed group before the answer.
         return groups.data(number)
+                .filter(_ -> !groups.image().control().isPlaced())
                 .map(RaftGroupMember::client)
                 .orElseGet(() -> new RemoteDataGroup(
                                 ids.data(number),
                                 RaftGroupIds.dataName(number),
                                 groups.metadata().nodeId(),
-                                () -> groups.data(number),
+                                () -> groups.serving(number),
                                 () -> leader(number))
                         .client(peers));
     }
 
     /** A data group by its number. */
     public Location of(int number) {
-        return groups.data(number)
+        return groups.serving(number)
                 .map(this::own)
-                .orElseGet(() -> report(number).map(this::location).orElse(Location.UNKNOWN));
+                .or(() -> report(number).map(this::location))
+                .orElseGet(() -> unreported(number));
+    }
+
+    /** A group that has had no leader since this node started has not left the nodes of its placement. */
+    private Location unreported(int number) {
+        var nodes = groups.image()
+                .control()
+                .placed(number)
+                .map(GroupPlacement::nodes)
+                .orElse(List.of());
+        return new Location(
+                OptionalInt.empty(),
+                -1,
+                nodes,
+                nodes.stream().filter(monitor::alive).toList());
     }
 
     private Location own(DataGroupMember group) {
@@ -228,7 +299,7 @@ public final class DataGroupLocations {
                 .filter(monitor::alive)
                 .sorted()
                 .toList();
-        var voters = led.configuration();
+        var voters = report.committed;
         return new Location(
                 monitor.alive(report.leader) ? OptionalInt.of(report.leader) : OptionalInt.empty(),
                 Math.toIntExact(Objects.requireNonNull(led.term())),

@@ -1,9 +1,9 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.port.log.ReplicaLog;
-import io.takhin.raft.RaftMember;
+import io.takhin.daemon.core.placement.Voters;
 import io.takhin.raft.group.RaftReplica;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +40,9 @@ public final class FollowerLag {
                 .toList();
     }
 
-    private static NodeStatus.@Nullable Voters committedVoters(RaftReplica group) {
-        long index = group.membershipIndex();
-        var voters = group.voters().stream().map(RaftMember::id).sorted().toList();
-        return group.isMembershipApplied() && group.membershipIndex() == index
-                ? new NodeStatus.Voters(index, voters)
-                : null;
+    private static @Nullable Voters committedVoters(RaftGroupMember<?> group) {
+        var voters = group.configuration();
+        return group.isMembershipApplied() && group.membershipIndex() == voters.index() ? voters : null;
     }
 
     /**
@@ -55,12 +52,10 @@ public final class FollowerLag {
     long sizeBytes(DataGroupMember group) {
         var known = sizes.get(group.number());
         if (known == null || System.nanoTime() - known.readNanos > SIZE_NANOS) {
-            long bytes = group.machine()
-                    .image()
-                    .partitions()
-                    .flatMap(id -> groups.replicas().online(id).stream())
-                    .mapToLong(ReplicaLog::sizeBytes)
+            long bytes = group.machine().sizes().values().stream()
+                    .mapToLong(Long::longValue)
                     .sum();
+
             known = new Size(bytes, System.nanoTime());
             sizes.put(group.number(), known);
         }

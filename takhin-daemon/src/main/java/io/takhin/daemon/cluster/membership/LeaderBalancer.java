@@ -3,7 +3,7 @@ package io.takhin.daemon.cluster.membership;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.core.placement.Placer;
+import io.takhin.daemon.core.placement.PreferredLeaders;
 import io.takhin.daemon.port.NodeCondition;
 import java.io.IOException;
 import java.time.Clock;
@@ -91,13 +91,31 @@ public final class LeaderBalancer {
                 successor(group).ifPresent(to -> move(group, to));
             } else if (!own.hasAllReplicas()) {
                 successor(group).filter(this::keeps).ifPresent(to -> move(group, to));
-            } else if (!held && !unsteady && group instanceof DataGroupMember) {
+            } else if (!held && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
                 preferred(group)
-                        .filter(to ->
-                                to != self() && candidates(group, STEADY_MS).contains(to) && monitor.hasAllReplicas(to))
+                        .filter(to -> to != self()
+                                && candidates(group, STEADY_MS).contains(to)
+                                && monitor.hasAllReplicas(to)
+                                && hasApplied(to, group))
                         .ifPresent(to -> move(group, to));
             }
         }
+    }
+
+    private boolean isMoving(DataGroupMember group) {
+        return metadata.control()
+                .placed(group.number())
+                .filter(placement ->
+                        !placement.nodes().equals(group.configuration().nodes()))
+                .isPresent();
+    }
+
+    /** A member that was just added has the log, but may need seconds to apply it before it could serve as leader. */
+    private boolean hasApplied(int node, RaftGroupMember<?> group) {
+        return !metadata.control().isPlaced()
+                || monitor.status(node)
+                        .filter(status -> status.hasAll(group.name(), group.membershipIndex()))
+                        .isPresent();
     }
 
     /**
@@ -122,7 +140,7 @@ public final class LeaderBalancer {
         var placed = metadata.control().placed();
         if (group instanceof DataGroupMember data
                 && metadata.control().placed(data.number()).isPresent()) {
-            return Optional.ofNullable(Placer.leaders(placed, drained).get(data.number()));
+            return Optional.ofNullable(PreferredLeaders.of(placed, drained).get(data.number()));
         }
         return chosen(
                 group,

@@ -213,7 +213,7 @@ public final class LeaderRequests {
         }
         if (!request.dryRun()) {
             if (changes) {
-                boolean places = !metadata.control().placed().isEmpty();
+                boolean places = metadata.control().isPlaced();
                 metadata.command(
                         new MetadataCommand.DrainNode(id, request.drained(), places ? emptied : null), left(deadline));
             }

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.membership;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
 import java.net.ConnectException;
 import java.util.List;
@@ -40,8 +41,17 @@ public final class MemberMonitor {
 
     /** Requests the status of all members; does not block. A pending request is not repeated for a while. */
     public void ask() {
+        ask(group.members());
+    }
+
+    /** The same for one member. */
+    public void ask(int nodeId) {
+        ask(group.members().stream().filter(member -> member.id() == nodeId).toList());
+    }
+
+    private void ask(List<RaftMember> members) {
         long now = System.nanoTime();
-        for (var peer : group.members()) {
+        for (var peer : members) {
             int id = peer.id();
             var before = pending.get(id);
             if (id != group.nodeId() && (before == null || now - before > ALIVE_NANOS)) {
@@ -65,10 +75,13 @@ public final class MemberMonitor {
      */
     public void followersAnswered(List<NodeStatus.Led> led) {
         long now = System.nanoTime();
-        for (var group : led) {
-            for (var follower : group.followers()) {
+        var members = group.members().stream().map(RaftMember::id).toList();
+        for (var each : led) {
+            for (var follower : each.followers()) {
                 long at = now - follower.silentMs() * 1_000_000;
-                if (now - at < ALIVE_NANOS) {
+                // A new leader takes all followers for reachable, also those that have left the cluster.
+                boolean belongs = each.group().equals(group.name()) || members.contains(follower.nodeId());
+                if (belongs && now - at < ALIVE_NANOS) {
                     followed.merge(follower.nodeId(), at, Math::max);
                 }
             }

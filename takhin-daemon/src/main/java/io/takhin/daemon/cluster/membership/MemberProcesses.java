@@ -51,8 +51,9 @@ final class MemberProcesses {
         }
 
         KnownProcess with(NodeStatus status) {
-            var newest = new HashMap<>(committed);
-            status.committed().forEach((group, index) -> newest.merge(group, index, Math::max));
+            // Without the data groups that it has given up.
+            var newest = new HashMap<>(status.committed());
+            newest.replaceAll((group, index) -> Math.max(index, committed.getOrDefault(group, index)));
             return new KnownProcess(
                     start,
                     incarnation,
@@ -89,7 +90,7 @@ final class MemberProcesses {
                 refusal.set(copyOf(peer.nodeId(), known.address));
                 return known;
             }
-            if (!peer.lastEntries().keySet().containsAll(known.committed.keySet())) {
+            if (peer.lastEntries().isEmpty() && !known.committed.isEmpty()) {
                 refusal.set("node " + peer.nodeId() + " is starting: " + STARTING);
                 return known;
             }
@@ -117,10 +118,13 @@ final class MemberProcesses {
                 + " separate node, reset the directory there and start it with another id";
     }
 
-    /** The entries that a log has lost, for users. */
+    /**
+     * The entries that a log has lost, for users. A data group that is missing was given up: a disk from before the
+     * node got it also lacks the entry of the metadata that placed it there.
+     */
     private static Optional<String> lost(Map<String, Long> had, Map<String, Long> has) {
         return had.entrySet().stream()
-                .filter(group -> has.getOrDefault(group.getKey(), -1L) < group.getValue())
+                .filter(group -> has.getOrDefault(group.getKey(), Long.MAX_VALUE) < group.getValue())
                 .map(group ->
                         group.getKey() + " up to entry " + has.get(group.getKey()) + ", but had " + group.getValue())
                 .findFirst();

@@ -100,7 +100,8 @@ public final class MemberViews {
                         .orElse(null),
                 reported.map(NodeStatus::kafkaListeners).orElse(Map.of()),
                 locations.hostedBy(id),
-                locations.storedBytes(id));
+                locations.storedBytes(id),
+                locations.copyingBytes(id).stream().boxed().findFirst().orElse(null));
     }
 
     /** The lag of a member; 0 for a node that leads all groups, as it follows no other. */

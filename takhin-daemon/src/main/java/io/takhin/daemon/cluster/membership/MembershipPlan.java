@@ -138,9 +138,15 @@ record MembershipPlan(
                 .toList();
     }
 
+    /** The steps up to the last one that adds a voter. */
+    MembershipPlan withoutRemovals() {
+        int count = steps.size() - leaving().size();
+        return new MembershipPlan(what, before, fallback, steps.subList(0, count), lines.subList(0, count), joining);
+    }
+
     /** Whether joining nodes get their data groups one by one, see {@link PlacementMachine}. */
     boolean isPlaced(MetadataImage image) {
-        return !image.control().placed().isEmpty()
+        return image.control().isPlaced()
                 || (image.control().placement().balancing() && PlacementMachine.grows(before, after()));
     }
 

@@ -130,6 +130,15 @@ public final class MembershipRequests {
         var running = control.change();
         var before = running == null ? group.membership() : running.before();
         var plan = planner.apply(before);
+        if (control.isPlaced()
+                && !how.dryRun
+                && !plan.joining().isEmpty()
+                && !plan.leaving().isEmpty()) {
+            // The replicas of the nodes that leave move to those that join.
+            var _ = run(now -> planner.apply(now).withoutRemovals(), how, left(deadline));
+            var _ = run(planner, how, left(deadline));
+            return reply(false, true, plan, plan.after());
+        }
         if (running != null) {
             // Repeating the request waits for the change in progress.
             if (!running.what().equals(plan.what()) || how.dryRun) {
@@ -144,7 +153,7 @@ public final class MembershipRequests {
         }
         if (!how.quorumLossAllowed || plan.after().voters().isEmpty()) {
             plan.refuseQuorumLoss(monitor::alive);
-            if (control.placed().isEmpty()) {
+            if (!control.isPlaced()) {
                 plan.refuseLastCopy(id -> monitor.alive(id) && monitor.hasAllReplicas(id));
             }
         }
@@ -158,7 +167,7 @@ public final class MembershipRequests {
         if (how.dryRun) {
             return reply(true, true, plan, plan.after());
         }
-        if (!control.placed().isEmpty()) {
+        if (control.isPlaced()) {
             plan.leaving().forEach(id -> empty(id, deadline));
             plan.joining().stream()
                     .filter(node -> control.isEmptied(node.id()))

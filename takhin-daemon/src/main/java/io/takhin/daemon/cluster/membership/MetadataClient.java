@@ -13,6 +13,7 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.CommandReply;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,11 @@ public final class MetadataClient {
     /** The requested state of the cluster itself. */
     public ClusterControl control() {
         return image().control();
+    }
+
+    /** The ids of all voters. */
+    public List<Integer> voters() {
+        return group.configuration().nodes();
     }
 
     /** The metadata that this node has applied. */

@@ -29,7 +29,7 @@ public final class NodeEmptying {
     void refuse(int id) {
         var control = metadata.control();
         var placed = control.placed().stream().filter(group -> group.has(id)).toList();
-        if (control.placed().isEmpty()) {
+        if (!control.isPlaced()) {
             throw new TakhinException(AdminError.of(
                             ErrorCode.REFUSED, "every node of this cluster has all data, so node " + id + " keeps it")
                     .withHint("drain it without --data, or remove it with: takhin remove-server " + id));

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     name; null without placements and from older versions
  * @param complete the index up to which it has applied each data group that lacks no records on this node, by name;
  *     null from older versions
+ * @param spareBytes the free space on its disk beyond the reserve, null from older versions
  */
 public record NodeStatus(
         int nodeId,
@@ -52,7 +54,8 @@ public record NodeStatus(
         @Nullable Map<String, String> listeners,
         @Nullable String rack,
         @Nullable Map<String, Long> placed,
-        @Nullable Map<String, Long> complete) {
+        @Nullable Map<String, Long> complete,
+        @Nullable Long spareBytes) {
 
     /** The status of a node that waits to be added to a cluster. */
     public static NodeStatus joining(ClusterView.Node self, String version, NodeCondition condition) {
@@ -74,6 +77,7 @@ public record NodeStatus(
                 Levels.OWN,
                 self.listeners(),
                 self.rack(),
+                null,
                 null,
                 null);
     }
@@ -112,7 +116,12 @@ public record NodeStatus(
 
     /** Whether the node has all records of a data group up to an entry. */
     public boolean hasAll(String group, long index) {
-        return complete != null && complete.getOrDefault(group, -1L) >= index;
+        return applied(group) >= index;
+    }
+
+    /** The last entry of a data group that it has applied, -1 if it lacks records. */
+    long applied(String group) {
+        return complete == null ? -1 : complete.getOrDefault(group, -1L);
     }
 
     /** Its rack or zone, empty if it has none. */
@@ -178,19 +187,6 @@ public record NodeStatus(
         /** Copies the list. */
         public Led {
             followers = List.copyOf(followers);
-        }
-    }
-
-    /**
-     * A committed configuration of a Raft group.
-     *
-     * @param index its log index
-     * @param nodes the voters
-     */
-    public record Voters(long index, List<Integer> nodes) {
-        /** Copies the list. */
-        public Voters {
-            nodes = List.copyOf(nodes);
         }
     }
 

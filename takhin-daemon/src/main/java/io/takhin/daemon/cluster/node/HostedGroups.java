@@ -51,6 +51,11 @@ public final class HostedGroups {
                                 VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of()));
     }
 
+    /** Whether a node has other data groups than those that its cluster began with. */
+    public static boolean hasChanged(Path directory) {
+        return Files.exists(directory.resolve(FILE));
+    }
+
     /** Marks a new directory as one without data groups; the node gets its replicas from the cluster. */
     public static void none(Path directory) throws IOException {
         new HostedGroups(directory, new Content(VERSION, List.of(), List.of())).write();
@@ -87,7 +92,8 @@ public final class HostedGroups {
         return List.copyOf(more);
     }
 
-    private void write() throws IOException {
+    /** Stores the groups; survives a power loss on return. */
+    public synchronized void write() throws IOException {
         DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(content));
     }
 }

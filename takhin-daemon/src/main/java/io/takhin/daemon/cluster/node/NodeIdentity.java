@@ -137,18 +137,10 @@ public record NodeIdentity(
                 nodeId, clusterId, dataGroups, initialVoters, incarnation, stage, forcedRecoveries, index, VERSION);
     }
 
-    /** A copy as the only voter, {@code ID@HOST:PORT}, after another forced recovery. */
-    public NodeIdentity recovered(String voter) {
+    /** A copy after another forced recovery, with itself as the only voter, or with none if it is added later. */
+    public NodeIdentity recovered(List<String> voters) {
         return new NodeIdentity(
-                nodeId,
-                clusterId,
-                dataGroups,
-                List.of(voter),
-                incarnation,
-                stage,
-                recoveries + 1,
-                joinedIndex,
-                VERSION);
+                nodeId, clusterId, dataGroups, voters, incarnation, stage, recoveries + 1, joinedIndex, VERSION);
     }
 
     private boolean isSame(NodeIdentity other) {

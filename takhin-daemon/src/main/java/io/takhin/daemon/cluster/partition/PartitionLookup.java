@@ -4,6 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -63,7 +64,7 @@ public final class PartitionLookup {
     boolean isHere(PartitionId id, Assigned assigned) {
         return assigned.group()
                 .filter(group -> group.machine().image().has(id)
-                        || groups.image().control().placed().isEmpty())
+                        || !groups.image().control().isPlaced())
                 .isPresent();
     }
 
@@ -93,7 +94,7 @@ public final class PartitionLookup {
     /** Finds a partition in the metadata, or returns why it does not exist. */
     public Outcome<Assigned> assigned(PartitionId id) {
         var topic = groups.image().topic(id.topicId());
-        if (topic.isEmpty() && !readiness.lagging().isEmpty()) {
+        if (topic.isEmpty() && readiness.lagging().contains(RaftGroupIds.METADATA)) {
             return Outcome.reject(Reason.NOT_READY, "the node is catching up after its start; try again");
         }
         if (topic.isEmpty()) {
@@ -106,6 +107,6 @@ public final class PartitionLookup {
                             + (topic.get().partitionCount() - 1) + ", not " + id.partition());
         }
         int number = topic.get().groups().get(id.partition());
-        return Outcome.done(new Assigned(topic.get(), number, groups.data(number)));
+        return Outcome.done(new Assigned(topic.get(), number, groups.serving(number)));
     }
 }

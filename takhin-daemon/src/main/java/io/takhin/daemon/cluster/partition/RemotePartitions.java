@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.partition;
 
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.PartitionQuestion;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
@@ -10,11 +11,17 @@ import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.ProposalAnswer;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Asks the leaders of partitions that have no replica on this node. Thread-safe; does not block. */
 public final class RemotePartitions {
+
+    private static final long SIZES_MS = 1000;
 
     private final DataGroupLocations locations;
     private final RaftGroupIds ids;
@@ -30,6 +37,21 @@ public final class RemotePartitions {
     /** Sends commands and appends to the leader of a data group. */
     RaftGroupClient client(int group) {
         return locations.client(group);
+    }
+
+    /** The size of each topic's partitions in some data groups, by its name; groups that do not answer are left out. */
+    public CompletableFuture<Map<String, Long>> sizes(List<Integer> groups) {
+        var sums = new ConcurrentHashMap<String, Long>();
+        return CompletableFuture.allOf(groups.stream()
+                        .flatMap(group -> locations.leader(group).stream()
+                                .map(leader -> peers.ask(ids.data(group), leader, new ReplicaQuery.TopicSizes())))
+                        .map(asked -> asked.thenAccept(
+                                answer -> RecordJson.read(answer, ReplicaQuery.Sizes.class, RecordJson.Unknown.IGNORE)
+                                        .bytes()
+                                        .forEach((topic, bytes) -> sums.merge(topic, bytes, Long::sum))))
+                        .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, SIZES_MS, TimeUnit.MILLISECONDS)
+                .handle((_, _) -> Map.copyOf(sums));
     }
 
     /**

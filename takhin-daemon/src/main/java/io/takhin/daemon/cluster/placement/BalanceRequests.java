@@ -4,32 +4,24 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.FeatureLevel;
-import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.Decision;
-import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.core.placement.PlacementMove;
+import io.takhin.daemon.core.placement.PlacementPlanner;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Stream;
 
-/** Operator requests for the distribution of replicas over the nodes. Blocks the caller. */
-public final class BalanceRequests {
-
-    private final PlacementPlanner planner;
-    private final DataGroupLocations locations;
-    private final MetadataClient metadata;
-
-    /** Requests for the data groups that {@code planner} places. */
-    public BalanceRequests(PlacementPlanner planner, DataGroupLocations locations, MetadataClient metadata) {
-        this.planner = planner;
-        this.locations = locations;
-        this.metadata = metadata;
-    }
+/**
+ * Operator requests for the distribution of replicas over the nodes. Blocks the caller.
+ *
+ * @param copiedBytesPerSecond the limit on what a node copies, 0 for none
+ */
+public record BalanceRequests(PlacementDriver driver, MetadataClient metadata, long copiedBytesPerSecond) {
 
     /** Starts or stops it; in a dry run shows only what would move. */
     public ClusterBalance.Reply balance(ClusterBalance.Request request, Duration timeout) {
@@ -41,65 +33,38 @@ public final class BalanceRequests {
                                     + metadata.image().featureLevel() + ", and this needs " + FeatureLevel.PLACEMENT)
                     .withHint("upgrade all nodes, then run takhin cluster upgrade"));
         }
-        var command = new MetadataCommand.Balance(!request.stop(), planner.voters());
+        var command = new MetadataCommand.Balance(!request.stop(), metadata.voters());
         if (!request.dryRun()) {
             metadata.command(command, timeout);
         }
-        var control = after(command);
-        var moves = moves(control);
+        var image = after(command);
+        var planner = driver.planner(image);
+        var running = planner.runningMoves();
+        var all = Stream.concat(running.stream(), planner.laterMoves().stream()).toList();
         return new ClusterBalance.Reply(
                 request.dryRun(),
-                control.placement().balancing(),
-                control.placed().isEmpty(),
-                moves,
-                moves.stream().mapToLong(ClusterBalance.Move::copiedBytes).sum());
+                image.control().placement().balancing(),
+                !image.control().isPlaced(),
+                all.stream().map(move -> move(move, running.contains(move))).toList(),
+                all.stream().mapToLong(PlacementMove::copiedBytes).sum(),
+                copiedBytesPerSecond == 0 ? null : PlacementPlanner.copyMs(all, copiedBytesPerSecond));
     }
 
-    private ClusterControl after(MetadataCommand command) {
-        return switch (MetadataMachine.decide(metadata.image(), command)) {
-            case Decision.Accepted(var events) -> metadata.image().with(events).control();
+    private MetadataImage after(MetadataCommand command) {
+        var image = metadata.image();
+        return switch (MetadataMachine.decide(image, command)) {
+            case Decision.Accepted(var events) -> image.with(events);
             case Decision.Rejected(var rejection) -> throw TakhinException.of(ErrorCode.CONFLICT, rejection.message());
         };
     }
 
-    private List<ClusterBalance.Move> moves(ClusterControl control) {
-        var moves = new ArrayList<ClusterBalance.Move>();
-        for (var placement : control.placed()) {
-            var members = locations.of(placement.group()).members();
-            if (!planner.isSettled(placement)) {
-                moves.add(move(placement, members, placement.nodes(), "in progress", true));
-            }
-        }
-        if (control.placement().balancing()) {
-            planner.newGroup(control.placed())
-                    .ifPresent(added -> moves.add(move(
-                            added,
-                            List.of(),
-                            added.nodes(),
-                            added.parent() == null
-                                    ? "added for another node"
-                                    : "takes half of the partitions of " + RaftGroupIds.dataName(added.parent()),
-                            false)));
-        }
-        planner.plan(control, Integer.MAX_VALUE).stream()
-                .filter(planned -> planner.isSettled(planned.before()))
-                .forEach(planned -> moves.add(
-                        move(planned.before(), planned.before().nodes(), planned.nodes(), planned.reason(), false)));
-        return moves;
-    }
-
-    private ClusterBalance.Move move(
-            GroupPlacement group, List<Integer> from, List<Integer> to, String reason, boolean running) {
-        // Groups that are added take over records without copying them.
-        long copies = from.isEmpty()
-                ? 0
-                : to.stream().filter(node -> !from.contains(node)).count();
+    private static ClusterBalance.Move move(PlacementMove move, boolean running) {
         return new ClusterBalance.Move(
-                RaftGroupIds.dataName(group.group()),
-                from.stream().map(String::valueOf).toList(),
-                to.stream().map(String::valueOf).toList(),
-                reason,
-                copies * planner.sizeBytes(group),
+                RaftGroupIds.dataName(move.before().group()),
+                move.before().nodes().stream().map(String::valueOf).toList(),
+                move.nodes().stream().map(String::valueOf).toList(),
+                move.reason(),
+                move.copiedBytes(),
                 running);
     }
 }

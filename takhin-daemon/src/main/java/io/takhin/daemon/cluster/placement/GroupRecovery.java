@@ -7,120 +7,128 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.apply.ReplicaQuery.LogEnd;
+import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.raft.RaftMember;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Continues a data group that has lost its majority for good with what one of the remaining nodes has. A new group
- * takes over its partitions, so that the lost nodes can't continue the old one if they return. Blocks the caller.
+ * Continues a data group that has lost its majority for good with the most up-to-date log of the remaining nodes. A new
+ * group takes over its partitions, so that the lost nodes can't continue the old one if they return. Blocks the caller.
  */
-public final class GroupRecovery {
+public record GroupRecovery(
+        RaftGroups groups,
+        MemberMonitor monitor,
+        MetadataClient metadata,
+        PlacementDriver driver,
+        RaftGroupIds ids,
+        Peers peers) {
 
-    private static final long ANSWER_MS = 5_000;
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
 
-    private final RaftGroups groups;
-    private final MemberMonitor monitor;
-    private final DataGroupLocations locations;
-    private final MetadataClient metadata;
-    private final PlacementPlanner planner;
-    private final RaftGroupIds ids;
-    private final Peers peers;
+    /** As in an election, Raft §5.4.1. */
+    private static final Comparator<Survivor> UP_TO_DATE = Comparator.comparingLong(
+                    (Survivor survivor) -> survivor.log.term())
+            .thenComparingLong(survivor -> survivor.log.index());
 
-    /** Recovers groups of a node's cluster. */
-    public GroupRecovery(
-            RaftGroups groups,
-            MemberMonitor monitor,
-            DataGroupLocations locations,
-            MetadataClient metadata,
-            PlacementPlanner planner,
-            RaftGroupIds ids,
-            Peers peers) {
-        this.groups = groups;
-        this.monitor = monitor;
-        this.locations = locations;
-        this.metadata = metadata;
-        this.planner = planner;
-        this.ids = ids;
-        this.peers = peers;
-    }
-
-    private record Survivor(RaftMember node, long applied) {}
+    private record Survivor(int node, LogEnd log) {}
 
     /** Recovers a group, and waits until the new one serves its partitions. */
     public ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         metadata.refresh(timeout);
-        var lost = metadata.control().placed().stream()
+        var image = metadata.image();
+        var lost = image.control().placed().stream()
                 .filter(placement -> RaftGroupIds.dataName(placement.group()).equals(request.group()))
                 .findFirst()
                 .orElseThrow(() -> new TakhinException(AdminError.of(
                                 ErrorCode.NOT_FOUND,
                                 "there is no data group " + request.group() + " on some of the nodes")
                         .withHint("takhin health names those that have lost their majority")));
-        var members = locations.of(lost.group()).members();
-        var alive = groups.metadata().members().stream()
-                .filter(member -> members.contains(member.id()) && monitor.alive(member.id()))
-                .toList();
-        if (alive.size() > members.size() / 2) {
-            throw TakhinException.of(
-                    ErrorCode.REFUSED,
-                    alive.size() + " of " + members.size() + " nodes with " + request.group()
-                            + " are reachable: they elect a leader by themselves");
-        }
-        var best = alive.stream()
-                .flatMap(member -> survivor(lost.group(), member).stream())
-                .max(Comparator.comparingLong(Survivor::applied))
-                .orElseThrow(() -> new TakhinException(
-                        AdminError.of(ErrorCode.REFUSED, "no node with " + request.group() + " is reachable")
-                                .withHint("start one of the nodes " + members + ", or restore a backup")));
-        var next = new GroupPlacement(
-                metadata.image().dataGroups(),
-                List.of(best.node.id()),
-                lost.replicas(),
-                1,
-                planner.seed(List.of(best.node.id()), metadata.control().placed()),
-                lost.group());
+        var survivor = survivor(lost, request);
+        var next = driver.planner(image)
+                .replacement(lost, survivor)
+                .orElseThrow(() -> TakhinException.of(ErrorCode.REFUSED, "no node can get a new data group now"));
         if (!request.dryRun()) {
-            metadata.command(new MetadataCommand.ReplaceGroup(next), timeout);
+            metadata.command(new MetadataCommand.ReplaceGroup(next, survivor.isEmpty() ? true : null), timeout);
             awaitComplete(next.group(), deadline);
         }
         return new ClusterRecoverGroup.Reply(
                 request.dryRun(),
                 request.group(),
-                String.valueOf(best.node.id()),
+                survivor.map(String::valueOf).orElse(null),
                 RaftGroupIds.dataName(next.group()),
-                (int) metadata.image().topics().stream()
-                        .flatMap(topic -> topic.groups().stream())
-                        .filter(group -> group == (request.dryRun() ? lost : next).group())
-                        .count());
+                TopicDistribution.partitionsByGroup(image)[lost.group()]);
     }
 
-    private Optional<Survivor> survivor(int group, RaftMember member) {
+    /** The node to continue with; empty if there is none, and the operator gives up the records. */
+    private Optional<Integer> survivor(GroupPlacement lost, ClusterRecoverGroup.Request request) {
+        var survivors = groups.metadata().members().stream()
+                .filter(member -> monitor.alive(member.id()))
+                .flatMap(member -> ask(lost.group(), member).stream())
+                .filter(survivor -> survivor.log.voters().contains(survivor.node))
+                .toList();
+        var voters = survivors.stream()
+                .max(UP_TO_DATE)
+                .map(best -> best.log.voters())
+                .orElseGet(lost::nodes);
+        long alive = voters.stream().filter(monitor::alive).count();
+        if (alive > voters.size() / 2) {
+            throw TakhinException.of(
+                    ErrorCode.REFUSED,
+                    alive + " of " + voters.size() + " nodes with " + request.group()
+                            + " are reachable: they elect a leader by themselves");
+        }
+        var best =
+                survivors.stream().filter(survivor -> survivor.log.complete()).max(UP_TO_DATE);
+        if (best.isEmpty() && !Boolean.TRUE.equals(request.allowEmpty())) {
+            throw new TakhinException(
+                    AdminError.of(ErrorCode.REFUSED, "no reachable node has the records of " + request.group())
+                            .withHint("start one of the nodes " + voters + "; if their disks are lost, --allow-empty"
+                                    + " lets its partitions begin anew"));
+        }
+        return best.map(Survivor::node);
+    }
+
+    private Optional<Survivor> ask(int group, RaftMember member) {
         try {
-            var answer = peers.ask(ids.data(group), member, new ReplicaQuery.TakeCheckpoint(-1))
-                    .get(ANSWER_MS, TimeUnit.MILLISECONDS);
-            var known = RecordJson.read(answer, ReplicaQuery.Checkpointed.class, RecordJson.Unknown.IGNORE);
-            return Optional.of(new Survivor(member, known.applied()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        } catch (ExecutionException | TimeoutException e) {
+            var answer = RegroupingRequests.get(peers.ask(ids.data(group), member, new ReplicaQuery.InspectLog(false)));
+            return Optional.of(
+                    new Survivor(member.id(), RecordJson.read(answer, LogEnd.class, RecordJson.Unknown.IGNORE)));
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("node", member.id()).setCause(e).log("A node has no replica of a lost group");
             return Optional.empty();
         }
+    }
+
+    /** Answers for this node's replica of a data group; blocks. */
+    public byte[] answer(DataGroupMember group, ReplicaQuery.InspectLog question) throws IOException {
+        if (question.apply()) {
+            if (metadata.control()
+                    .placed(group.number())
+                    .filter(GroupPlacement::isGivenUp)
+                    .isEmpty()) {
+                throw new IOException(group.name() + " is still in use");
+            }
+            group.states().applyUncommitted();
+        }
+        var end = group.states().logEnd();
+        var voters = group.voters().stream().map(RaftMember::id).sorted().toList();
+        return RecordJson.toBytes(
+                new LogEnd(end.term(), end.index(), voters, group.machine().isComplete()));
     }
 
     private void awaitComplete(int group, long deadline) {

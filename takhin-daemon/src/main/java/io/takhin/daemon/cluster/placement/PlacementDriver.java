@@ -1,133 +1,143 @@
 package io.takhin.daemon.cluster.placement;
 
-import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
+import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.Membership;
+import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.ClusterPlacement;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.core.placement.DataGroupState;
+import io.takhin.daemon.core.placement.PlacementMove;
+import io.takhin.daemon.core.placement.PlacementNode;
+import io.takhin.daemon.core.placement.PlacementNode.State;
+import io.takhin.daemon.core.placement.PlacementPlanner;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Changes the members of the data groups that this node leads to those of their placement, one node at a time: missing
- * nodes join first, and the others leave when all new ones have the records. It keeps no state: a new leader continues
- * from the group's own configuration, and another placement cancels a move. One thread at a time calls {@link #run}.
- */
+/** Shows the {@link PlacementPlanner} the cluster as this node knows it, and carries out what it plans. */
 public final class PlacementDriver {
 
     private static final Logger LOG = LoggerFactory.getLogger(PlacementDriver.class);
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+
+    /** How long a node must have been reachable before records are copied to it. */
+    private static final long STEADY_MS = 3_000;
 
     private final RaftGroups groups;
     private final MemberMonitor monitor;
-    private final Map<Integer, Membership> delayed = new HashMap<>();
+    private final DataGroupLocations locations;
+    private final MetadataClient metadata;
+    private final Regrouper regrouper;
+    private final Duration replaceAfter;
+    private final Supplier<NodeStatus> own;
 
-    /** Drives the groups of a node. */
-    public PlacementDriver(RaftGroups groups, MemberMonitor monitor) {
+    /**
+     * Places the groups of a node's cluster.
+     *
+     * @param replaceAfter how long a node is unreachable before its replicas are made anew on others
+     * @param own the status that this node reports
+     */
+    public PlacementDriver(
+            RaftGroups groups,
+            MemberMonitor monitor,
+            DataGroupLocations locations,
+            MetadataClient metadata,
+            RaftGroupIds ids,
+            Peers peers,
+            Duration replaceAfter,
+            Supplier<NodeStatus> own) {
+        this.regrouper = new Regrouper(new RegroupingRequests(locations, groups, ids, peers));
         this.groups = groups;
         this.monitor = monitor;
+        this.locations = locations;
+        this.metadata = metadata;
+        this.replaceAfter = replaceAfter;
+        this.own = own;
     }
 
-    /** Takes the next step for each group. Blocks for a few seconds per group at most. */
+    /** Takes all steps that are possible now, while this node leads the metadata group. Blocks meanwhile. */
     public void run() {
-        for (var placement : groups.image().control().placed()) {
-            groups.data(placement.group()).filter(DataGroupMember::leads).ifPresent(group -> drive(group, placement));
+        var before = ClusterPlacement.NONE;
+        while (groups.metadata().leads() && !metadata.control().placement().equals(before)) {
+            before = metadata.control().placement();
+            move(planner(metadata.image()).nextMoves());
+            planner(metadata.image()).nextSplit().ifPresent(metadata::propose);
+            regroup();
         }
     }
 
-    private void drive(DataGroupMember group, GroupPlacement placement) {
-        var current = group.membership();
-        var goal = next(group, current, placement);
-        var self = group.leaderMember();
-        if (goal.equals(current) || self.isEmpty()) {
+    private void move(List<PlacementMove> moves) {
+        for (var move : moves) {
+            LOG.atInfo()
+                    .addKeyValue("group", RaftGroupIds.dataName(move.before().group()))
+                    .addKeyValue("from", move.before().nodes())
+                    .addKeyValue("to", move.nodes())
+                    .addKeyValue("reason", move.reason())
+                    .log("A data group is moved");
+        }
+        if (!moves.isEmpty()) {
+            metadata.propose(new MetadataCommand.PlaceGroups(
+                    moves.stream().map(PlacementMove::after).toList()));
+        }
+    }
+
+    private void regroup() {
+        var now = groups.metadata().machine().newest();
+        var regrouping = now.image().control().placement().regrouping();
+        if (regrouping == null) {
             return;
         }
+        var event = LOG.atInfo()
+                .addKeyValue("from", RaftGroupIds.dataName(regrouping.from()))
+                .addKeyValue("to", RaftGroupIds.dataName(regrouping.to()))
+                .addKeyValue("partitions", regrouping.partitions().size());
         try {
-            if (goal.votes(group.nodeId())) {
-                group.changeMembers(self.get(), current, goal);
-                delayed.remove(placement.group());
-                LOG.atInfo()
-                        .addKeyValue("group", group.name())
-                        .addKeyValue("voters", ids(goal))
-                        .log("A data group has new members");
-            } else {
-                group.transferLeadership(self.get(), successor(goal), TRANSFER_TIMEOUT);
-            }
+            metadata.propose(regrouper.run(regrouping, now.image(), now.index()));
+            event.log("Partitions changed their data group");
         } catch (IOException e) {
-            if (!goal.equals(delayed.put(placement.group(), goal))) {
-                LOG.atInfo()
-                        .addKeyValue("group", group.name())
-                        .addKeyValue("voters", ids(goal))
-                        .addKeyValue("reason", e.getMessage())
-                        .log("A data group does not have its new members yet");
-            }
+            event.addKeyValue("reason", e.getMessage()).log("Partitions could not change their data group yet");
         }
     }
 
-    private static List<Integer> ids(Membership members) {
-        return members.voters().stream().map(NodeAddress::id).toList();
+    /** A planner for this metadata, and the nodes and groups as they are now. Does not block. */
+    public PlacementPlanner planner(MetadataImage image) {
+        var voters = groups.metadata().membership().voters().stream()
+                .map(voter -> node(voter, image.control()))
+                .toList();
+        return new PlacementPlanner(image, voters, number -> {
+            var location = locations.of(number);
+            return new DataGroupState(
+                    location.leader().stream().anyMatch(monitor::alive),
+                    location.term(),
+                    location.members(),
+                    locations.sizeBytes(number));
+        });
     }
 
-    /** The next membership, which differs by one node or by addresses; the present one if nothing can change now. */
-    private Membership next(DataGroupMember group, Membership current, GroupPlacement placement) {
-        var members = groups.metadata().membership();
-        var known = new Membership(
-                current.voters().stream()
-                        .map(voter -> members.member(voter.id()).orElse(voter))
-                        .toList(),
-                List.of());
-        if (!known.equals(current)) {
-            return known;
+    private PlacementNode node(NodeAddress voter, ClusterControl control) {
+        int id = voter.id();
+        var status = id == groups.metadata().nodeId() ? Optional.of(own.get()) : monitor.status(id);
+        return new PlacementNode(
+                voter,
+                status.map(NodeStatus::rackName).orElse(""),
+                control.isEmptied(id) ? State.EMPTIED : state(id),
+                status.map(NodeStatus::spareBytes).orElse(0L));
+    }
+
+    private State state(int id) {
+        if (!monitor.alive(id)) {
+            return monitor.silentMs(id) > replaceAfter.toMillis() ? State.LOST : State.UNREACHABLE;
         }
-        for (int id : placement.nodes()) {
-            var joining = members.member(id);
-            if (!current.votes(id) && joining.isPresent() && isReady(id, placement)) {
-                return current.withVoter(joining.get());
-            }
-        }
-        boolean complete = placement.nodes().stream().allMatch(id -> current.votes(id) && isComplete(id, group));
-        // Followers first, so that a leader that leaves does not have to be replaced twice.
-        return complete
-                ? current.voters().stream()
-                        .filter(voter -> !placement.has(voter.id()))
-                        .min(Comparator.comparing(
-                                voter -> voter.id() == groups.metadata().nodeId()))
-                        .map(voter -> current.without(voter.id()))
-                        .orElse(current)
-                : current;
-    }
-
-    /** Whether a node has opened an empty replica for this placement. */
-    private boolean isReady(int id, GroupPlacement placement) {
-        return monitor.alive(id)
-                && monitor.status(id)
-                        .filter(status -> status.has(RaftGroupIds.dataName(placement.group()), placement.version()))
-                        .isPresent();
-    }
-
-    /** Whether a member has applied its own admission, and lacks no records. */
-    private boolean isComplete(int id, DataGroupMember group) {
-        return id == group.nodeId()
-                ? group.machine().isComplete()
-                : monitor.alive(id)
-                        && monitor.status(id)
-                                .filter(status -> status.hasAll(group.name(), group.membershipIndex()))
-                                .isPresent();
-    }
-
-    private int successor(Membership goal) throws IOException {
-        return goal.voters().stream()
-                .map(NodeAddress::id)
-                .filter(monitor::canLead)
-                .findFirst()
-                .orElseThrow(() -> new IOException("no other member can lead"));
+        return monitor.steadyMs(id) >= STEADY_MS && monitor.canLead(id) ? State.USABLE : State.STARTING;
     }
 }

@@ -8,12 +8,15 @@ import io.takhin.daemon.cluster.node.HostedGroups;
 import io.takhin.daemon.cluster.node.RaftGroupDirectories;
 import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.placement.MemberSteps;
 import io.takhin.raft.group.RaftNode;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +31,21 @@ public final class ReplicaHosting {
     /** For a replica that the leader of an existing group adds and fills. */
     private static final GroupSeed NO_VOTERS = new GroupSeed(List.of(), 0);
 
+    /** How long a leader may still add a replica after its placement was cancelled. */
+    private static final long CANCEL_NANOS = 5_000_000_000L;
+
     private final RaftGroups groups;
     private final RaftGroupReplicas replicas;
     private final RaftNode node;
     private final RaftGroupDirectories directories;
     private final HostedGroups hosted;
     private final DataGroupLocations locations;
+
+    /** When the placement of each group first lacked a replica that is being added here, by the group's number. */
+    private final Map<Integer, Long> cancelledNanos = new HashMap<>();
+
+    /** The groups that have had their present replica on this node as a member. */
+    private final Set<Integer> admitted = new HashSet<>();
 
     /** What the node has carried out, see {@link #placed}. */
     private volatile Map<String, Long> placed = Map.of();
@@ -65,17 +77,18 @@ public final class ReplicaHosting {
     public void run() {
         var done = new HashMap<String, Long>();
         for (var placement : groups.image().control().placement().groups()) {
-            var member = groups.data(placement.group());
             try {
-                if (placement.has(node.nodeId())) {
+                var member = groups.data(placement.group());
+                if (member.isPresent() && isObsolete(member.get(), placement)) {
+                    leave(member.get());
+                } else if (placement.has(node.nodeId())) {
                     done.put(
                             member.isPresent()
                                     ? member.get().name()
                                     : open(placement).name(),
                             placement.version());
-                } else if (member.isPresent() && (placement.nodes().isEmpty() || isExcluded(member.get()))) {
-                    leave(member.get());
                 }
+
             } catch (IOException | RuntimeException e) {
                 LOG.atError()
                         .addKeyValue("group", placement.group())
@@ -84,6 +97,11 @@ public final class ReplicaHosting {
             }
         }
         placed = Map.copyOf(done);
+        if (groups.image().control().isPlaced()) {
+            groups.replicas()
+                    .retainOffline(id -> groups.data().stream()
+                            .anyMatch(group -> group.machine().image().has(id)));
+        }
     }
 
     private DataGroupMember open(GroupPlacement placement) throws IOException {
@@ -107,21 +125,38 @@ public final class ReplicaHosting {
     }
 
     /**
-     * Whether the group has committed a configuration without this node, which is newer than the one in its own log.
+     * A replica that the placement has is kept although the group lacks it, because the leader adds it. One that has
+     * stopped can't be added any more, and is opened anew.
      */
-    private boolean isExcluded(DataGroupMember member) {
-        boolean belongs = member.membership().member(node.nodeId()).isPresent();
-        return (!belongs && member.membershipIndex() < 0)
-                || locations
-                        .report(member.number())
-                        .map(report -> report.led().configuration())
-                        .filter(known -> !known.nodes().contains(node.nodeId())
-                                && (!belongs || known.index() > member.membershipIndex()))
+    private boolean isObsolete(DataGroupMember member, GroupPlacement placement) {
+        int number = member.number();
+        if (member.isMember()) {
+            admitted.add(number);
+        }
+        if (placement.nodes().isEmpty() || member.isGivenUp()) {
+            return true;
+        }
+        if (placement.has(node.nodeId()) && !member.isStopped()) {
+            cancelledNanos.remove(number);
+            return false;
+        }
+        long now = System.nanoTime();
+        return (admitted.contains(number) || now - cancelledNanos.computeIfAbsent(number, _ -> now) > CANCEL_NANOS)
+                && locations
+                        .report(number)
+                        .map(DataGroupLocations.Report::committed)
+                        .filter(committed -> MemberSteps.isExcluded(node.nodeId(), member.configuration(), committed))
                         .isPresent();
     }
 
     private void leave(DataGroupMember member) throws IOException {
+        if (!member.machine().copies().end()) {
+            // The next run finds that the copy has ended.
+            return;
+        }
         int number = member.number();
+        admitted.remove(number);
+        cancelledNanos.remove(number);
         // First, so that a restart does not miss the log.
         hosted.left(number);
         groups.remove(number);

@@ -18,6 +18,7 @@ import io.takhin.raft.checkpoint.Checkpoint;
 import io.takhin.raft.checkpoint.CheckpointDirectory;
 import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.file.RaftFiles;
+import io.takhin.raft.file.RaftGroupSeed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileVisitOption;
@@ -27,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A stopped node's directory, which the caller has locked.
@@ -35,6 +36,9 @@ import java.util.stream.IntStream;
  * <p>Forced recovery makes the node the only voter of all groups in a new term, and gives the groups new ids, so that
  * the remaining nodes of the old cluster can't join. It writes, in this order: a copy of the Raft logs, entries and
  * terms, ids of the directories, {@code node.json}. After an interruption, each step can be repeated.
+ *
+ * <p>If the replicas are distributed, no node has everything. Then only the metadata group gets a single voter. Data
+ * groups keep their members under the new ids, and the other survivors {@linkplain #rejoin rejoin} with theirs.
  */
 public final class OfflineNode {
 
@@ -109,55 +113,92 @@ public final class OfflineNode {
     /**
      * Makes the node the only voter; on disk on return.
      *
-     * @throws TakhinException with REFUSED if the node's own log does not include it as a member, or it lacks data
-     *     groups
+     * @throws TakhinException with REFUSED if the node's own log does not include it as a member
      */
     public void force() throws IOException {
-        refuseWithoutAllGroups();
         var self = self();
+        boolean placed = isPlaced();
         backUp();
-        var before = ids(identity);
-        var recovered = identity.recovered(self.id() + "@" + self.address());
-        var after = ids(recovered);
-        var targets = after.all().toList();
-        var sources = before.all().toList();
-        for (int n = 0; n < sources.size(); n++) {
-            var target = directory(targets.get(n));
-            if (Files.exists(target)) {
-                // Already done by an interrupted recovery.
-                continue;
+        var ids = ids(identity);
+        var recovered = identity.recovered(List.of(self.id() + "@" + self.address()));
+        for (var id : ids.all().toList()) {
+            // Otherwise already done by an interrupted recovery.
+            if (Files.exists(directory(id))) {
+                if (id.equals(ids.metadata())) {
+                    log(id).force(self, checkpoint(ids.name(id)), commands(placed));
+                } else if (!placed) {
+                    log(id).force(self, checkpoint(ids.name(id)), List.of());
+                }
+                rename(id);
             }
-            var name = before.name(sources.get(n));
-            log(sources.get(n)).force(self, checkpoint(name), more(sources.get(n), before));
-            Files.move(directory(sources.get(n)), target);
-            DurableFiles.syncDirectory(NodeVolumes.raft(directory));
         }
         recovered.write(directory);
     }
 
-    /** Partitions whose data group has no replica here would have no leader in the new cluster. */
-    private void refuseWithoutAllGroups() throws IOException {
-        int all = newest(RaftGroupIds.METADATA)
-                .map(checkpoint -> MetadataGroup.imageOf(checkpoint.body()).dataGroups())
-                .orElse(0);
-        var missing = IntStream.range(0, all)
-                .filter(group -> !hosted.contains(group))
-                .mapToObj(RaftGroupIds::dataName)
+    /**
+     * Ends a membership change in progress, since its nodes are gone, and stops balancing until the other survivors are
+     * back.
+     */
+    private static List<ByteBuffer> commands(boolean placed) {
+        return Stream.<MetadataCommand>of(
+                        new MetadataCommand.AbandonChange(), new MetadataCommand.Balance(false, List.of()))
+                .limit(placed ? 2 : 1)
+                .map(MetadataGroup::toBytes)
                 .toList();
-        if (!missing.isEmpty()) {
-            throw new TakhinException(AdminError.of(
-                            ErrorCode.REFUSED,
-                            identity.describe() + " has no replica of " + String.join(", ", missing)
-                                    + ", so it can't continue alone")
-                    .withHint("start other nodes until most voters run, or restore a backup"));
-        }
     }
 
-    /** Entries that abort a membership change in progress, since its nodes are gone. */
-    private static List<ByteBuffer> more(UUID id, RaftGroupIds ids) {
-        return id.equals(ids.metadata())
-                ? List.of(MetadataGroup.toBytes(new MetadataCommand.AbandonChange()))
-                : List.of();
+    /**
+     * Prepares the node to be added to the cluster that another one continues by {@link #force}. It keeps its data
+     * groups, and gets the metadata anew. On disk on return.
+     */
+    public void rejoin() throws IOException {
+        backUp();
+        var ids = ids(identity);
+        HostedGroups.in(directory, identity.dataGroups()).write();
+        for (var id : ids.data()) {
+            if (Files.exists(directory(id))) {
+                rename(id);
+            }
+        }
+        var checkpoints = directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA);
+        if (Files.exists(checkpoints)) {
+            Files.move(checkpoints, backup().resolve("checkpoint-metadata"));
+            DurableFiles.syncDirectory(directory.resolve("checkpoint"));
+        }
+        DurableFiles.deleteTree(directory.resolve("meta"));
+        var raft = NodeVolumes.raft(directory);
+        RaftGroupSeed.create(raft, raft.resolve("first"), nextMetadata(), List.of());
+        DurableFiles.deleteTree(directory(ids.metadata()));
+        DurableFiles.syncDirectory(raft);
+
+        identity.recovered(List.of()).write(directory);
+    }
+
+    /** The id of the metadata group after a forced recovery. */
+    UUID nextMetadata() {
+        return next(ids(identity).metadata());
+    }
+
+    /** Whether the cluster's data groups have replicas on some of the nodes. */
+    public boolean isPlaced() throws IOException {
+        return HostedGroups.hasChanged(directory)
+                || newest(RaftGroupIds.METADATA)
+                        .filter(checkpoint -> MetadataGroup.imageOf(checkpoint.body())
+                                .control()
+                                .isPlaced())
+                        .isPresent();
+    }
+
+    private void rename(UUID id) throws IOException {
+        Files.move(directory(id), directory(next(id)));
+        DurableFiles.syncDirectory(NodeVolumes.raft(directory));
+    }
+
+    /** The id of a group after the recovery. */
+    private UUID next(UUID id) {
+        var now = ids(identity);
+        var after = ids(identity.recovered(List.of()));
+        return id.equals(now.metadata()) ? after.metadata() : after.data(now.number(id));
     }
 
     private RaftMember self() throws IOException {
@@ -200,9 +241,7 @@ public final class OfflineNode {
     private OfflineLog log(UUID id) throws IOException {
         var log = directory(id);
         // After an interrupted recovery, some directories already have their new ids.
-        var other = ids(identity.recovered("")).all().toList();
-        var moved = directory(other.get(ids(identity).all().toList().indexOf(id)));
-        return OfflineLog.read(Files.exists(log) ? log : moved);
+        return OfflineLog.read(Files.exists(log) ? log : directory(next(id)));
     }
 
     private Path directory(UUID id) {

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.recover;
 
 import io.takhin.common.net.NodeTls;
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.raft.peer.PeerGate;
 import io.takhin.raft.peer.PeerIdentity;
@@ -8,6 +9,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,19 @@ public record RunningNodes(List<PeerIdentity> nodes) {
             }
         }
         return new RunningNodes(answers);
+    }
+
+    /** Whether a voter of a stopped node's cluster runs after a forced recovery that this node had no part in. */
+    public static boolean continuesCluster(OfflineNode node, NodeTls tls) throws IOException {
+        try (var peers =
+                new Peers(PeerGate.open(PeerIdentity.joining(node.identity().nodeId(), ""), tls))) {
+            var answers = node.groups().getFirst().voters().stream()
+                    .map(peer -> peers.ask(node.nextMetadata(), peer, new ReplicaQuery.Hello())
+                            .handle((_, failure) -> failure == null)
+                            .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                    .toList();
+            return answers.stream().anyMatch(CompletableFuture::join);
+        }
     }
 
     /** Whether one of them has a log of this group that is at least as long, and all records of its partitions. */

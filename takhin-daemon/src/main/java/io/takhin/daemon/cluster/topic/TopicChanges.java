@@ -13,9 +13,12 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.Decision;
+import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.core.metadata.PlacementMachine;
+import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.security.SecurityChange;
@@ -31,6 +34,7 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.raft.group.RaftSettings;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -46,28 +50,26 @@ import java.util.function.IntFunction;
  */
 public final class TopicChanges {
 
-    
-
     private final RaftOptions options;
     private final RaftGroups groups;
     private final TopicPlacement placement;
     private final TopicConfigRules rules;
     private final Clock clock;
-    private final IntFunction<Optional<MetadataCommand>> groupsWith;
+    private final IntFunction<Outcome<List<GroupPlacement>>> groupsFor;
     private final IdSource ids = new IdSource();
 
     /**
      * Changes the metadata of a node's cluster.
      *
-     * @param groupsWith the command that adds data groups with a number of replicas, if that is needed
+     * @param groupsFor the data groups to add for a topic with a number of replicas
      */
     public TopicChanges(
             RaftOptions options,
             RaftPorts ports,
             RaftGroups groups,
             TopicPlacement placement,
-            IntFunction<Optional<MetadataCommand>> groupsWith) {
-        this.groupsWith = groupsWith;
+            IntFunction<Outcome<List<GroupPlacement>>> groupsFor) {
+        this.groupsFor = groupsFor;
         this.options = options;
         this.groups = groups;
         this.placement = placement;
@@ -99,12 +101,23 @@ public final class TopicChanges {
                         _ -> Outcome.done(command), after -> after.topic(id), how, (reply, _) -> created(id, reply))));
     }
 
-    /** Completes when there are data groups with a number of replicas, as far as the nodes allow. */
+    /** Completes when there are data groups with a number of replicas, unless every voter has all. */
     private CompletableFuture<Outcome<Boolean>> withGroups(int replicas, ChangeOptions how) {
-        return (how.dryRun() ? Optional.<MetadataCommand>empty() : groupsWith.apply(replicas))
-                .map(command -> command(command, how.timeout(), RaftGroupClient.UNKNOWN)
-                        .thenApply(added -> added.map(_ -> true)))
-                .orElseGet(() -> CompletableFuture.completedFuture(Outcome.done(true)));
+        if (voters() <= PlacementMachine.REPLICAS && !image().control().isPlaced()) {
+            return CompletableFuture.completedFuture(Outcome.done(true));
+        }
+        return refresh(how.timeout())
+                .thenCompose(whenDone(_ -> then(groupsFor.apply(replicas), added -> {
+                    if (added.isEmpty() || how.dryRun()) {
+                        return CompletableFuture.completedFuture(Outcome.done(true));
+                    }
+                    return command(new MetadataCommand.PlaceGroups(added), how.timeout(), RaftGroupClient.UNKNOWN)
+                            .thenCompose(outcome -> outcome instanceof Outcome.Rejected<CommandReply>(var rejection)
+                                            && rejection.reason() == Reason.CHANGE_UNDER_WAY
+                                    // Another request has added groups first.
+                                    ? withGroups(replicas, how)
+                                    : CompletableFuture.completedFuture(outcome.map(_ -> true)));
+                })));
     }
 
     /** The outcome of a creation that was refused after a lost answer, possibly because of its own result. */
@@ -142,6 +155,10 @@ public final class TopicChanges {
     public CompletableFuture<Outcome<ClusterControl>> alterNode(String node, ConfigChange change, ChangeOptions how) {
         return ofCluster(
                 new MetadataCommand.AlterNodeConfigs(node, change.set(), change.remove()), MetadataImage::control, how);
+    }
+
+    public CompletableFuture<Outcome<ClusterControl>> reassign(int group, Reassignment wanted, ChangeOptions how) {
+        return ofCluster(new MetadataCommand.ReassignGroup(group, wanted), MetadataImage::control, how);
     }
 
     public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions how) {

@@ -9,10 +9,10 @@ import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.TopicUpdates;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * Applies the metadata's topics to the data groups, which open and drop their partitions by their own commands. The
@@ -60,7 +60,7 @@ public final class TopicPlacement {
         return locations
                 .client(number)
                 .command(DataGroup.toBytes(command), timeout)
-                .thenCompose(whenDone(reply -> groups.data(number)
+                .thenCompose(whenDone(reply -> groups.serving(number)
                         .map(group -> group.states().appliedIndex().reached(reply.index()))
                         .orElseGet(() -> CompletableFuture.completedFuture(null))
                         .thenApply(_ -> Outcome.done(true))));
@@ -69,27 +69,11 @@ public final class TopicPlacement {
     /** Proposes missing or superfluous topics to a group that this node leads, according to this node's metadata. */
     public void reconcile(DataGroupMember group) {
         var metadata = groups.metadata().machine().newest();
-        var image = group.machine().image();
-        if (image.featureLevel() < metadata.image().featureLevel()) {
-            var _ = group.client()
-                    .command(
-                            DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(
-                                    metadata.image().featureLevel(), version)),
-                            TIMEOUT);
-        }
-        var regrouping = metadata.image().control().placement().regrouping();
-        var missing = metadata.image().topics().stream()
-                // The next group must not open partitions before it has their state.
-                .filter(topic -> regrouping == null || !regrouping.has(topic))
-                .filter(topic -> topic.groups().contains(group.number()) && image.accepts(topic, metadata.index()))
-                .map(topic -> (DataCommand) new DataCommand.PlaceTopic(topic, metadata.index()));
-        var surplus = image.topics().stream()
-                .filter(placed -> placed.metadataIndex() <= metadata.index()
-                        && metadata.image().topic(placed.topic().id()).isEmpty())
-                .map(placed ->
-                        (DataCommand) new DataCommand.DropTopic(placed.topic().id(), metadata.index()));
+        var commands = TopicUpdates.missing(
+                metadata.image(), metadata.index(), group.machine().image(), version);
+
         // A failed command is proposed again by the next run.
-        Stream.concat(missing, surplus).forEach(command -> {
+        commands.forEach(command -> {
             var _ = group.client().command(DataGroup.toBytes(command), TIMEOUT);
         });
     }

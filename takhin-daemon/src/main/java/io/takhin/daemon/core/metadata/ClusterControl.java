@@ -37,6 +37,9 @@ public record ClusterControl(
     /** The key for the configs of all nodes. */
     public static final String ALL_NODES = "";
 
+    /** The config that limits what a node copies from others, in bytes per second (KIP-73). */
+    public static final String COPY_THROTTLE = "follower.replication.throttled.rate";
+
     private static final String GROUP = "group:";
 
     /** Copies the collections. */
@@ -52,6 +55,11 @@ public record ClusterControl(
         return placements == null ? ClusterPlacement.NONE : placements;
     }
 
+    /** Whether data groups have replicas on some of the nodes, instead of on every voter. */
+    public boolean isPlaced() {
+        return !placement().groups().isEmpty();
+    }
+
     /** The placement of each data group that is in use, by number; empty if every voter has all. */
     public List<GroupPlacement> placed() {
         return placement().groups().stream()
@@ -61,9 +69,7 @@ public record ClusterControl(
 
     /** The placement of a data group; empty if it has a replica on every voter. */
     public Optional<GroupPlacement> placed(int group) {
-        return placement().groups().stream()
-                .filter(placement -> placement.group() == group)
-                .findFirst();
+        return placement().group(group);
     }
 
     /** Whether the replicas of a node move to other nodes. */
@@ -101,6 +107,13 @@ public record ClusterControl(
         return configs.subMap(GROUP, "group;").entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         group -> group.getKey().substring(GROUP.length()), Map.Entry::getValue));
+    }
+
+    /** The value of a numeric config for a node: its own, or that of all nodes. */
+    public Optional<Long> number(int node, String name) {
+        return Optional.ofNullable(configsOf(String.valueOf(node))
+                        .getOrDefault(name, configsOf(ALL_NODES).get(name)))
+                .map(value -> Long.parseLong(value.trim()));
     }
 
     /** The configs of a node by its id, of {@link #ALL_NODES}, or of a {@link #group}. */

@@ -2,6 +2,8 @@ package io.takhin.daemon.core.metadata;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param balancing whether new nodes get their share and lost ones are replaced; otherwise only nodes that are emptied
  *     lose their replicas
- * @param groups the placement of each data group, by number; empty while the cluster has few nodes and all of them have
- *     all groups
+ * @param groups the placement of each data group, at the index of its number; empty while the cluster has few nodes and
+ *     all of them have all groups
  * @param emptied ids of the nodes whose replicas move to other nodes
  * @param regrouping the partitions that change their data group at this moment, null for none
  */
@@ -31,12 +33,34 @@ public record ClusterPlacement(
         emptied = emptied.stream().sorted().distinct().toList();
     }
 
+    /** Whether clients have reassigned replicas. The cluster then only replaces nodes, so that it undoes nothing. */
+    public boolean isReassigned() {
+        return groups.stream().anyMatch(group -> group.reassignment() != null);
+    }
+
+    /** Whether a data group takes partitions from another one, or gives it some. It keeps its nodes meanwhile. */
+    public boolean isSplitting(int group) {
+        return groups.stream()
+                .anyMatch(child -> child.parent() != null && (child.group() == group || child.parent() == group));
+    }
+
+    /** A copy with another placement of a data group, or with one more group. */
+    ClusterPlacement with(GroupPlacement changed) {
+        return of(Stream.concat(groups.stream().filter(group -> group.group() != changed.group()), Stream.of(changed))
+                .toList());
+    }
+
     ClusterPlacement balancing(boolean on) {
         return new ClusterPlacement(on, groups, emptied, regrouping);
     }
 
     ClusterPlacement of(List<GroupPlacement> newGroups) {
         return new ClusterPlacement(balancing, newGroups, emptied, regrouping);
+    }
+
+    /** The placement of a data group; empty if it has none. */
+    Optional<GroupPlacement> group(int number) {
+        return number >= 0 && number < groups.size() ? Optional.of(groups.get(number)) : Optional.empty();
     }
 
     ClusterPlacement emptying(List<Integer> nodes) {

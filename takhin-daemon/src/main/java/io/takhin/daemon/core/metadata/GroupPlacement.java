@@ -1,6 +1,8 @@
 package io.takhin.daemon.core.metadata;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the ids of the nodes, sorted
  * @param replicas how many there should be; fewer nodes while the cluster has no more. 0 if the group has lost its
  *     majority for good: its partitions move to another one
- * @param version increases with each change, so that a node can report which one it has carried out
+ * @param version increases with each change of the nodes, so that a node can report which one it has carried out
  * @param seed how a group begins that was just added; null after another change, and for groups that the cluster began
  *     with
  * @param parent the group that it takes half of the partitions of, null once it has them
+ * @param reassignment what a client has asked for, null if the cluster chooses the nodes
  */
 public record GroupPlacement(
         int group,
@@ -21,21 +24,43 @@ public record GroupPlacement(
         int replicas,
         long version,
         @Nullable GroupSeed seed,
-        @Nullable Integer parent) {
+        @Nullable Integer parent,
+        @Nullable Reassignment reassignment) {
 
     /** Copies the lists. */
     public GroupPlacement {
         nodes = nodes.stream().sorted().distinct().toList();
     }
 
+    /** The first placement of a group. */
+    public static GroupPlacement first(
+            int group, List<Integer> nodes, int replicas, @Nullable GroupSeed seed, @Nullable Integer parent) {
+        return new GroupPlacement(group, nodes, replicas, 1, seed, parent, null);
+    }
+
     /** A copy on other nodes. */
     public GroupPlacement on(List<Integer> newNodes) {
-        return new GroupPlacement(group, newNodes, replicas, version, null, parent);
+        return new GroupPlacement(group, newNodes, replicas, version, null, parent, reassignment);
     }
 
     /** A copy that has all partitions that it takes from another group. */
     public GroupPlacement complete() {
-        return new GroupPlacement(group, nodes, replicas, version, seed, null);
+        return new GroupPlacement(group, nodes, replicas, version, seed, null, reassignment);
+    }
+
+    GroupPlacement with(@Nullable Reassignment newReassignment) {
+        return new GroupPlacement(group, nodes, replicas, version, seed, parent, newReassignment);
+    }
+
+    /** The version after this one, with other nodes; this one if they are the same. */
+    GroupPlacement movedTo(List<Integer> newNodes) {
+        var moved = new GroupPlacement(group, newNodes, replicas, version + 1, null, parent, reassignment);
+        return moved.nodes.equals(nodes) ? this : moved;
+    }
+
+    /** A copy that is replaced by another group, and stays on these nodes until that has its partitions. */
+    GroupPlacement givenUp(List<Integer> remaining) {
+        return new GroupPlacement(group, remaining, 0, version + 1, null, null, null);
     }
 
     /** Whether the group is being replaced by another one. */
@@ -46,5 +71,24 @@ public record GroupPlacement(
     /** Whether a node should have a replica. */
     public boolean has(int node) {
         return nodes.contains(node);
+    }
+
+    /** The nodes that the group still has to add to these members. */
+    public List<Integer> adding(Collection<Integer> members) {
+        return nodes.stream().filter(node -> !members.contains(node)).toList();
+    }
+
+    /** Those of these members that the group still has to remove. */
+    public List<Integer> removing(Collection<Integer> members) {
+        return members.stream().filter(node -> !has(node)).toList();
+    }
+
+    /** These nodes in the order of the reassignment; others follow. */
+    public List<Integer> ordered(List<Integer> some) {
+        return reassignment == null
+                ? some
+                : Stream.concat(reassignment.nodes().stream().filter(some::contains), some.stream())
+                        .distinct()
+                        .toList();
     }
 }

@@ -102,8 +102,8 @@ public sealed interface MetadataCommand {
     record AbandonChange() implements MetadataCommand {}
 
     /**
-     * Places data groups on nodes. Groups with the next numbers are added to the cluster. Versions are assigned by the
-     * decision.
+     * Places data groups on nodes. Groups with the next numbers are added to the cluster. Refused if another one no
+     * longer has the version that is given, since the plan is outdated then.
      */
     record PlaceGroups(List<GroupPlacement> placements) implements MetadataCommand {
         /** Copies the list. */
@@ -113,7 +113,7 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Starts or stops balancing the replicas of data groups.
+     * Starts or stops balancing the replicas of data groups. Starting it ends the reassignments of clients.
      *
      * @param voters the ids of all voters, which have all data groups if the cluster was never balanced
      */
@@ -128,8 +128,12 @@ public sealed interface MetadataCommand {
      * Replaces a data group that has lost its majority for good by a new one, which takes over what one node has.
      *
      * @param next the new group on that node, with the old one as its parent
+     * @param withoutRecords true if no node has the group any more, so that its partitions begin anew; null otherwise
      */
-    record ReplaceGroup(GroupPlacement next) implements MetadataCommand {}
+    record ReplaceGroup(GroupPlacement next, @Nullable Boolean withoutRecords) implements MetadataCommand {}
+
+    /** Moves a data group to the nodes that a client has chosen (KIP-455). */
+    record ReassignGroup(int group, Reassignment reassignment) implements MetadataCommand {}
 
     /** Starts to change the data group of some partitions, if no others change theirs. */
     record StartRegrouping(Regrouping regrouping) implements MetadataCommand {}

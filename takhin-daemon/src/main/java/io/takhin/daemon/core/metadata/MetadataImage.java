@@ -265,7 +265,7 @@ public final class MetadataImage {
                 .map(event -> switch (event) {
                     case ClusterFormatted(var id, var before) -> new ClusterFormatted(id, newDataGroups);
                     case TopicCreated(var topic) ->
-                        new TopicCreated(topic.withGroups(PlacementMachine.inTurn(
+                        new TopicCreated(topic.withGroups(TopicDistribution.inTurn(
                                 IntStream.range(0, newDataGroups).boxed().toList(),
                                 topic.id(),
                                 0,

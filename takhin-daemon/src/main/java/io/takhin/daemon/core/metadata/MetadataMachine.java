@@ -103,7 +103,8 @@ public final class MetadataMachine {
             case ChangeSecurity change -> changeSecurity(image, change);
             case StartRegrouping(var regrouping) -> PlacementMachine.start(image, regrouping);
             case EndRegrouping(var regrouping) -> PlacementMachine.end(image, regrouping);
-            case MetadataCommand.ReplaceGroup(var next) -> PlacementMachine.replace(image, next);
+            case MetadataCommand.ReplaceGroup replace -> PlacementMachine.replace(image, replace);
+            case MetadataCommand.ReassignGroup reassign -> PlacementMachine.reassign(image, reassign);
             case MetadataCommand.Balance balance -> PlacementMachine.balance(image, balance);
             case PlaceGroups(var placements) -> PlacementMachine.place(image, placements);
             case HoldLeaders(var untilMs) -> ControlMachine.hold(image.control(), untilMs);
@@ -167,7 +168,7 @@ public final class MetadataMachine {
         var topic = new TopicState(
                 create.id(),
                 create.name(),
-                PlacementMachine.groups(image, create.id(), create.replicationFactor(), 0, create.partitions()),
+                TopicDistribution.groups(image, create.id(), create.replicationFactor(), create.partitions()),
                 create.replicationFactor(),
                 new TreeMap<>(create.configs()),
                 create.nowMs(),
@@ -188,10 +189,8 @@ public final class MetadataMachine {
                             + " and never shrink, not become "
                             + total);
         }
-        var added = new PartitionsAdded(
-                topic.id(),
-                PlacementMachine.groups(image, topic.id(), topic.replicationFactor(), topic.partitionCount(), total),
-                add.assignment());
+        var added =
+                new PartitionsAdded(topic.id(), TopicDistribution.moreGroups(image, topic, total), add.assignment());
         return fitting(topic.with(added), added);
     }
 

@@ -1,23 +1,27 @@
 package io.takhin.daemon.core.metadata;
 
 import static io.takhin.daemon.core.Rejection.Reason.CHANGE_UNDER_WAY;
+import static io.takhin.daemon.core.Rejection.Reason.INVALID_ASSIGNMENT;
+import static io.takhin.daemon.core.Rejection.Reason.INVALID_REPLICATION_FACTOR;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_REQUEST;
 import static io.takhin.daemon.core.Rejection.Reason.NOT_READY;
 
 import io.takhin.common.config.Limit;
-import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.MetadataCommand.Balance;
+import io.takhin.daemon.core.metadata.MetadataCommand.ReassignGroup;
+import io.takhin.daemon.core.metadata.MetadataCommand.ReplaceGroup;
 import io.takhin.daemon.core.metadata.MetadataEvent.ClusterFormatted;
 import io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.TopicRegrouped;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Decides on which nodes data groups are, and in which groups partitions are. Pure, like {@link MetadataMachine}. */
 public final class PlacementMachine {
@@ -38,36 +42,26 @@ public final class PlacementMachine {
     static ClusterControl pinned(MetadataImage image, MembershipChange change) {
         var control = image.control();
         return control.placement().balancing()
-                        && control.placed().isEmpty()
+                        && !control.isPlaced()
                         && grows(change.before(), change.steps().getLast())
-                ? pinned(
+                ? control.with(pinned(
                         image,
-                        change.before().voters().stream().map(NodeAddress::id).toList())
+                        change.before().voters().stream().map(NodeAddress::id).toList()))
                 : control;
     }
 
-    private static ClusterControl pinned(MetadataImage image, List<Integer> nodes) {
-        return image.control()
-                .with(image.control()
-                        .placement()
-                        .of(IntStream.range(0, image.dataGroups())
-                                .mapToObj(group -> new GroupPlacement(group, nodes, REPLICAS, 1, null, null))
-                                .toList()));
-    }
-
-    /**
-     * Starts or stops balancing. The groups of a cluster with more than {@link #REPLICAS} voters begin on all of them.
-     */
-    static Decision balance(MetadataImage image, Balance balance) {
-        var control = image.control();
-        if (control.change() != null) {
-            return Decision.reject(CHANGE_UNDER_WAY, "a membership change is in progress; try again after it");
+    /** Each group keeps as many replicas as any of its topics has asked for. */
+    private static ClusterPlacement pinned(MetadataImage image, List<Integer> nodes) {
+        var replicas = new int[image.dataGroups()];
+        Arrays.fill(replicas, REPLICAS);
+        for (var topic : image.topics()) {
+            topic.groups().forEach(group -> replicas[group] = Math.max(replicas[group], topic.replicationFactor()));
         }
-        boolean pins =
-                balance.on() && control.placed().isEmpty() && balance.voters().size() > REPLICAS;
-        var before = pins ? pinned(image, balance.voters()) : control;
-        var next = before.with(before.placement().balancing(balance.on()));
-        return next.equals(control) ? Decision.accept() : Decision.accept(new ControlReplaced(next));
+        return image.control()
+                .placement()
+                .of(IntStream.range(0, replicas.length)
+                        .mapToObj(group -> GroupPlacement.first(group, nodes, replicas[group], null, null))
+                        .toList());
     }
 
     /** Whether a cluster grows beyond the number of nodes that all have all data groups. */
@@ -75,176 +69,198 @@ public final class PlacementMachine {
         return before.voters().size() <= REPLICAS && after.voters().size() > REPLICAS;
     }
 
+    /**
+     * Starts or stops balancing. The groups of a cluster with more than {@link #REPLICAS} voters begin on all of them.
+     */
+    static Decision balance(MetadataImage image, Balance balance) {
+        var placement = image.control().placement();
+        if (image.control().change() != null) {
+            return Decision.reject(CHANGE_UNDER_WAY, "a membership change is in progress; try again after it");
+        }
+        if (!balance.on()) {
+            return accept(image, placement.balancing(false), List.of());
+        }
+        var next = placement.groups().isEmpty() && balance.voters().size() > REPLICAS
+                ? pinned(image, balance.voters())
+                : placement.of(placement.groups().stream()
+                        .map(group -> group.with(null))
+                        .toList());
+        return accept(image, next.balancing(true), List.of());
+    }
+
     /** Places groups on nodes, and adds those with new numbers. */
     static Decision place(MetadataImage image, List<GroupPlacement> wanted) {
-        var control = image.control();
-        var after = new TreeMap<Integer, GroupPlacement>();
-        control.placement().groups().forEach(placement -> after.put(placement.group(), placement));
-        var regrouping = control.placement().regrouping();
-        int count = image.dataGroups();
+        var next = image.control().placement();
         for (var placement : wanted) {
-            boolean added = placement.group() == count;
-            if (placement.group() < 0
-                    || placement.group() > count
-                    || placement.group() >= GROUPS_MAX
-                    || placement.nodes().isEmpty()
-                    || placement.replicas() < 1
-                    || (added && placement.seed() == null)) {
+            var known = next.group(placement.group());
+            if (!isValid(placement) || (known.isEmpty() && !isNext(next, placement))) {
                 return Decision.reject(INVALID_REQUEST, "invalid placement of data group " + placement.group());
             }
-            if (added) {
-                count++;
+            if (known.isEmpty() ? !canSplit(next, placement) : isOutdated(next, known.get(), placement)) {
+                return Decision.reject(CHANGE_UNDER_WAY, "data group " + placement.group() + " has changed; try again");
             }
-            var known = after.get(placement.group());
-            if (!added
-                    && placement.seed() != null
-                    && (known == null || !placement.seed().equals(known.seed()))) {
-                return Decision.reject(
-                        NOT_READY, "data group " + placement.group() + " was added meanwhile; try again");
-            }
-            boolean moves = known == null || !known.nodes().equals(placement.nodes());
-            if (moves && regrouping != null && regrouping.isOf(placement.group())) {
-                return Decision.reject(
-                        NOT_READY, "partitions of data group " + placement.group() + " change their group; try again");
-            }
-            var parent = known == null || known.parent() == null ? null : after.get(known.parent());
-            if (parent != null && parent.isGivenUp() && placement.parent() == null) {
-                // The new group has everything.
-                after.put(parent.group(), givenUp(parent, List.of()));
-            }
-            long version = known == null ? 1 : moves ? known.version() + 1 : known.version();
-            after.put(
-                    placement.group(),
-                    new GroupPlacement(
-                            placement.group(),
-                            placement.nodes(),
-                            placement.replicas(),
-                            version,
-                            added || !moves ? placement.seed() : null,
-                            placement.parent()));
+            next = known.isEmpty() ? next.with(placement) : changed(next, known.get(), placement);
         }
-        var next = control.with(control.placement().of(List.copyOf(after.values())));
-        var events = new ArrayList<MetadataEvent>();
-        if (count > image.dataGroups()) {
-            events.add(new ClusterFormatted(image.clusterId(), count));
-        }
-        if (!next.equals(control)) {
-            events.add(new ControlReplaced(next));
-        }
-        return new Decision.Accepted(events);
+        return accept(image, next, List.of());
     }
 
-    /** Replaces a data group that has lost its majority for good. */
-    static Decision replace(MetadataImage image, GroupPlacement next) {
-        var control = image.control();
-        var lost = next.parent() == null
-                ? Optional.<GroupPlacement>empty()
-                : control.placed(next.parent()).filter(placement -> !placement.isGivenUp());
-        if (lost.isEmpty()) {
-            return Decision.reject(INVALID_REQUEST, "there is no such data group");
-        }
-        if (control.placement().regrouping() != null
-                || control.placed().stream().anyMatch(placement -> placement.parent() != null)) {
-            return Decision.reject(CHANGE_UNDER_WAY, "partitions are changing their data group; try again");
-        }
-        var groups = new ArrayList<>(control.placement().groups());
-        groups.remove(lost.get());
-        groups.add(givenUp(lost.get(), next.nodes()));
-        var before =
-                image.with(new ControlReplaced(control.with(control.placement().of(groups))));
-        return place(before, List.of(next));
+    private static boolean isValid(GroupPlacement placement) {
+        return placement.group() < GROUPS_MAX && !placement.nodes().isEmpty() && placement.replicas() > 0;
     }
 
-    private static GroupPlacement givenUp(GroupPlacement group, List<Integer> nodes) {
-        return new GroupPlacement(group.group(), nodes, 0, group.version() + 1, null, null);
+    private static boolean isNext(ClusterPlacement all, GroupPlacement added) {
+        return !all.groups().isEmpty() && added.group() == all.groups().size() && added.seed() != null;
     }
 
-    /** Starts to change the groups of partitions, if both groups are on the same nodes. */
+    /** A new group takes partitions only from one on the same nodes, which gives them to no other. */
+    private static boolean canSplit(ClusterPlacement all, GroupPlacement added) {
+        return added.parent() == null
+                || all.group(added.parent())
+                        .filter(parent -> !parent.isGivenUp() && !all.isSplitting(parent.group()))
+                        .filter(parent -> parent.nodes().equals(added.nodes()))
+                        .isPresent();
+    }
+
+    private static boolean isOutdated(ClusterPlacement all, GroupPlacement known, GroupPlacement wanted) {
+        var regrouping = all.regrouping();
+        return wanted.version() != known.version()
+                || wanted.replicas() != known.replicas()
+                || (wanted.seed() != null && !wanted.seed().equals(known.seed()))
+                || (wanted.parent() != null && !wanted.parent().equals(known.parent()))
+                || (all.isSplitting(known.group()) && !wanted.nodes().equals(known.nodes()))
+                || (regrouping != null && regrouping.to() == known.group());
+    }
+
+    private static ClusterPlacement changed(ClusterPlacement all, GroupPlacement known, GroupPlacement wanted) {
+        if (known.parent() == null || wanted.parent() != null) {
+            return all.with(known.movedTo(wanted.nodes()));
+        }
+        var complete = all.with(known.complete());
+        return all.group(known.parent())
+                .filter(GroupPlacement::isGivenUp)
+                .map(parent -> complete.with(parent.givenUp(List.of())))
+                .orElse(complete);
+    }
+
+    /** Moves a data group to the nodes that a client has chosen. The caller has checked that they are voters. */
+    static Decision reassign(MetadataImage image, ReassignGroup command) {
+        var all = image.control().placement();
+        var nodes = command.reassignment().nodes();
+        var known = all.group(command.group()).filter(group -> !group.isGivenUp());
+        if (known.isEmpty() || all.isSplitting(command.group())) {
+            return Decision.reject(NOT_READY, "the partitions of its data group are being divided; try again");
+        }
+        if (new HashSet<>(nodes).size() != known.get().replicas()
+                || nodes.size() != known.get().replicas()) {
+            return Decision.reject(
+                    INVALID_REPLICATION_FACTOR,
+                    "it needs " + known.get().replicas() + " different nodes, as all partitions of its data group do:"
+                            + " for another number of replicas, copy the topic to a new one");
+        }
+        var emptied = nodes.stream().filter(all.emptied()::contains).findFirst();
+        return emptied.isPresent()
+                ? Decision.reject(
+                        INVALID_ASSIGNMENT,
+                        "node " + emptied.get() + " is being emptied: run takhin server undrain " + emptied.get())
+                : accept(image, all.with(known.get().movedTo(nodes).with(command.reassignment())), List.of());
+    }
+
+    /**
+     * Replaces a data group that has lost its majority for good. A split that it takes part in ends with the partitions
+     * that have changed their group so far.
+     */
+    static Decision replace(MetadataImage image, ReplaceGroup command) {
+        var next = command.next();
+        var all = image.control().placement();
+        var lost = Optional.ofNullable(next.parent()).flatMap(all::group).filter(group -> !group.isGivenUp());
+        if (lost.isEmpty() || !isValid(next) || !isNext(all, next)) {
+            return Decision.reject(INVALID_REQUEST, "there is no such data group, or it was replaced meanwhile");
+        }
+        // The lost group may itself be a replacement that has not got all partitions yet.
+        var earlier =
+                Optional.ofNullable(lost.get().parent()).flatMap(all::group).filter(GroupPlacement::isGivenUp);
+        var ended = Stream.concat(lost.stream(), earlier.stream()).toList();
+        var numbers = ended.stream().map(GroupPlacement::group).toList();
+        var regrouping = all.regrouping();
+        boolean withoutRecords = Boolean.TRUE.equals(command.withoutRecords());
+        if (regrouping != null && !numbers.contains(regrouping.from())) {
+            return Decision.reject(
+                    CHANGE_UNDER_WAY,
+                    "partitions of data-" + regrouping.from() + " are changing their data group; try again, or"
+                            + " recover that group first");
+        }
+        if (earlier.isPresent() && !withoutRecords) {
+            return Decision.reject(CHANGE_UNDER_WAY, "the data group is being recovered");
+        }
+        var after = all.regrouping(null)
+                .of(all.groups().stream()
+                        .map(group -> Objects.equals(next.parent(), group.parent()) ? group.complete() : group)
+                        .toList());
+        for (var group : ended) {
+            after = after.with(group.givenUp(withoutRecords ? List.of() : next.nodes()));
+        }
+        return withoutRecords
+                ? accept(image, after.with(next.complete()), regrouped(image, numbers, next.group()))
+                : accept(image, after.with(next), List.of());
+    }
+
+    private static List<MetadataEvent> regrouped(MetadataImage image, List<Integer> from, int to) {
+        return image.topicsByName().stream()
+                .filter(topic -> !Collections.disjoint(topic.groups(), from))
+                .<MetadataEvent>map(topic -> new TopicRegrouped(
+                        topic.id(),
+                        topic.groups().stream()
+                                .map(group -> from.contains(group) ? to : group)
+                                .toList()))
+                .toList();
+    }
+
+    /** Starts to change the group of some partitions to the one that is split from it. */
     static Decision start(MetadataImage image, Regrouping regrouping) {
-        var control = image.control();
-        if (regrouping.equals(control.placement().regrouping())) {
+        var all = image.control().placement();
+        if (regrouping.equals(all.regrouping())) {
             return Decision.accept();
         }
-        var from = control.placed(regrouping.from());
-        var to = control.placed(regrouping.to());
-        boolean possible = control.placement().regrouping() == null
+        boolean possible = all.regrouping() == null
                 && regrouping.partitions().size() <= Regrouping.PARTITIONS_MAX
-                && from.isPresent()
-                && to.isPresent()
-                && from.get().nodes().equals(to.get().nodes())
+                && all.group(regrouping.to())
+                        .filter(to -> Objects.equals(to.parent(), regrouping.from()))
+                        .isPresent()
                 && regrouping.partitions().stream()
                         .allMatch(partition -> image.topic(partition.topicId())
                                 .filter(topic -> partition.partition() < topic.partitionCount()
                                         && topic.groups().get(partition.partition()) == regrouping.from())
                                 .isPresent());
         return possible
-                ? Decision.accept(
-                        new ControlReplaced(control.with(control.placement().regrouping(regrouping))))
+                ? accept(image, all.regrouping(regrouping), List.of())
                 : Decision.reject(CHANGE_UNDER_WAY, "these partitions can't change their data group now");
     }
 
     /** Ends a change of groups; topics that were deleted meanwhile are ignored. */
     static Decision end(MetadataImage image, Regrouping regrouping) {
-        if (!regrouping.equals(image.control().placement().regrouping())) {
+        var all = image.control().placement();
+        if (!regrouping.equals(all.regrouping())) {
             return Decision.accept();
         }
+        return accept(
+                image,
+                all.regrouping(null),
+                regrouping.topics(image).stream()
+                        .<MetadataEvent>map(topic -> new TopicRegrouped(
+                                topic.id(), regrouping.regrouped(topic).groups()))
+                        .toList());
+    }
+
+    /** Accepts another placement, together with changes of topics. */
+    private static Decision accept(MetadataImage image, ClusterPlacement next, List<MetadataEvent> ofTopics) {
         var events = new ArrayList<MetadataEvent>();
-        regrouping.partitions().stream()
-                .map(PartitionId::topicId)
-                .distinct()
-                .flatMap(id -> image.topic(id).stream())
-                .forEach(topic -> events.add(new TopicRegrouped(
-                        topic.id(), regrouping.regrouped(topic).groups())));
-        events.add(new ControlReplaced(
-                image.control().with(image.control().placement().regrouping(null))));
-        return new Decision.Accepted(events);
-    }
-
-    /**
-     * Assigns new partitions of a topic to data groups in turn. The first group depends on the topic, so that small
-     * topics are distributed as well. In a cluster with placements, only groups that have as many replicas as the topic
-     * are used, or if there are none, those that have more.
-     */
-    static List<Integer> groups(MetadataImage image, TopicId id, int replicationFactor, int from, int toExclusive) {
-        return inTurn(candidates(image, replicationFactor), id, from, toExclusive);
-    }
-
-    /** The number of partitions that each node has replicas of; empty if every voter has all. */
-    public static Map<Integer, Integer> partitionsByNode(MetadataImage image) {
-        var placed = image.control().placed();
-        if (placed.isEmpty()) {
-            return Map.of();
+        if (next.groups().size() > image.dataGroups()) {
+            events.add(new ClusterFormatted(image.clusterId(), next.groups().size()));
         }
-        var byGroup = new HashMap<Integer, Integer>();
-        image.topics().forEach(topic -> topic.groups().forEach(group -> byGroup.merge(group, 1, Integer::sum)));
-        var byNode = new HashMap<Integer, Integer>();
-        placed.forEach(placement -> placement
-                .nodes()
-                .forEach(node -> byNode.merge(node, byGroup.getOrDefault(placement.group(), 0), Integer::sum)));
-        return byNode;
-    }
-
-    /** Distributes partitions over groups. */
-    static List<Integer> inTurn(List<Integer> groups, TopicId id, int from, int toExclusive) {
-        int start = (int) Long.remainderUnsigned(id.leastSignificantBits(), groups.size());
-        return IntStream.range(from, toExclusive)
-                .map(partition -> (int) (((long) start + partition) % groups.size()))
-                .mapToObj(groups::get)
-                .toList();
-    }
-
-    private static List<Integer> candidates(MetadataImage image, int replicationFactor) {
-        var all = IntStream.range(0, image.dataGroups()).boxed().toList();
-        var placed = image.control().placed();
-        int best = placed.stream()
-                .mapToInt(GroupPlacement::replicas)
-                .filter(replicas -> replicas >= replicationFactor)
-                .min()
-                .orElse(0);
-        var matching = placed.stream()
-                .filter(placement -> placement.replicas() == best)
-                .map(GroupPlacement::group)
-                .toList();
-        return matching.isEmpty() ? all : matching;
+        events.addAll(ofTopics);
+        if (!next.equals(image.control().placement())) {
+            events.add(new ControlReplaced(image.control().with(next)));
+        }
+        return new Decision.Accepted(events);
     }
 }

@@ -2,6 +2,7 @@ package io.takhin.daemon.core.metadata;
 
 import io.takhin.common.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -22,9 +23,45 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
         partitions = List.copyOf(partitions);
     }
 
-    /** Whether a data group takes part. */
-    public boolean isOf(int group) {
-        return group == from || group == to;
+    /** The next partitions to change: all of a group, or so many that both groups have the same number in the end. */
+    public static Regrouping next(MetadataImage image, int from, int to, boolean all) {
+        var counts = TopicDistribution.partitionsByGroup(image);
+        int wanted = Math.min(PARTITIONS_MAX, all ? counts[from] : Math.max(0, counts[from] - counts[to]) / 2);
+        var next = new ArrayList<PartitionId>();
+        // Each topic is divided first; then those with an odd number give one more partition.
+        for (int surplusMin = all ? Integer.MIN_VALUE : 2; next.size() < wanted; surplusMin--) {
+            for (var topic : image.topicsByName()) {
+                take(topic, from, to, surplusMin, wanted, next);
+            }
+        }
+        return new Regrouping(from, to, next);
+    }
+
+    /** Adds partitions of a topic while the first group would have at least this many more of them. */
+    private static void take(TopicState topic, int from, int to, int surplusMin, int wanted, List<PartitionId> next) {
+        if (next.size() < wanted) {
+            long taken =
+                    next.stream().filter(id -> id.topicId().equals(topic.id())).count();
+            long surplus =
+                    Collections.frequency(topic.groups(), from) - Collections.frequency(topic.groups(), to) - 2 * taken;
+            for (int number = topic.partitionCount() - 1;
+                    number >= 0 && surplus >= surplusMin && next.size() < wanted;
+                    number--) {
+                if (topic.groups().get(number) == from && !next.contains(topic.partition(number))) {
+                    next.add(topic.partition(number));
+                    surplus -= 2;
+                }
+            }
+        }
+    }
+
+    /** The topics of the partitions, except for those that were deleted. */
+    public List<TopicState> topics(MetadataImage image) {
+        return partitions.stream()
+                .map(PartitionId::topicId)
+                .distinct()
+                .flatMap(id -> image.topic(id).stream())
+                .toList();
     }
 
     /** Whether a partition of this topic changes its group. */

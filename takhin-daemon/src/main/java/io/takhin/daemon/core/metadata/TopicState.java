@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id its permanent id
  * @param name its name
- * @param groups the data group of each partition, by partition number; it never changes
+ * @param groups the data group of each partition, by partition number; it changes when a data group is split or
+ *     replaced
  * @param replicationFactor the requested replication factor, 1 or more
  * @param configs the topic's own configs, by Kafka's names
  * @param createdAtMs creation time, in ms since the epoch, by the proposer's clock

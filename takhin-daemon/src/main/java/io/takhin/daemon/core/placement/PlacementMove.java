@@ -6,11 +6,12 @@ import java.util.List;
 /**
  * A change of the nodes of one data group.
  *
- * @param before the present placement
+ * @param before the present placement; without nodes for a group that is added
  * @param nodes the nodes afterwards
+ * @param sizeBytes the size of the records that each new node copies
  * @param reason why, for users
  */
-public record PlacementMove(GroupPlacement before, List<Integer> nodes, String reason) {
+public record PlacementMove(GroupPlacement before, List<Integer> nodes, long sizeBytes, String reason) {
 
     /** Copies the list. */
     public PlacementMove {
@@ -20,5 +21,15 @@ public record PlacementMove(GroupPlacement before, List<Integer> nodes, String r
     /** The placement afterwards. */
     public GroupPlacement after() {
         return before.on(nodes);
+    }
+
+    /** The nodes that get a replica. */
+    public List<Integer> adding() {
+        return after().adding(before.nodes());
+    }
+
+    /** The size of all copies, in bytes. */
+    public long copiedBytes() {
+        return sizeBytes * adding().size();
     }
 }

@@ -1,21 +1,33 @@
 package io.takhin.daemon.core.placement;
 
+import io.takhin.daemon.core.metadata.NodeAddress;
+
 /**
- * A node as the {@link Placer} sees it.
+ * A voter as the {@link PlacementPlanner} sees it.
  *
- * @param id its id
+ * @param address its id and Raft address
  * @param rack its rack or zone, empty if it has none
  * @param state whether it can have replicas
+ * @param freeBytes the space on its disk that is left for records
  */
-public record PlacementNode(int id, String rack, State state) {
+public record PlacementNode(NodeAddress address, String rack, State state, long freeBytes) {
 
     /** Whether a node can have replicas. */
     public enum State {
         /** It can get more. */
         USABLE,
-        /** It keeps what it has and gets no more: it is unreachable for a short time, or its disk is full. */
-        KEEPS,
-        /** Its replicas move to other nodes: it is lost, or being emptied. */
-        LEAVES
+        /** It is reachable only since a moment: it can get new, empty data groups, but nothing is copied to it. */
+        STARTING,
+        /** It is unreachable for a short time. It keeps what it has. */
+        UNREACHABLE,
+        /** It is unreachable for a long time. Its replicas are made anew if other nodes can have them. */
+        LOST,
+        /** It gives up all of its replicas. */
+        EMPTIED
+    }
+
+    /** Its id. */
+    public int id() {
+        return address.id();
     }
 }

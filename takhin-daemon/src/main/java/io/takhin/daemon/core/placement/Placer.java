@@ -6,253 +6,284 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 
 /**
- * Plans on which nodes the replicas of data groups are. Pure: the same input gives the same plan.
+ * Chooses the nodes of data groups. Pure: the same input gives the same plan. Each move is planned as if those before
+ * it were complete, so an instance makes one plan.
  *
- * <p>Replicas of a group are on different nodes, and in different racks as far as there are enough. Among the nodes
- * that qualify the one with the least load is chosen, and of equal ones the one that makes a set of nodes that another
- * group already has: with few different sets, the loss of several nodes at once is less likely to hit a majority of any
- * group (Cidon et al., "Copysets", 2013).
+ * <p>Replicas of a group are on different nodes with enough free space, and in different racks as far as there are
+ * enough. Among the nodes that qualify the one with the least load is chosen, and of equal ones the one that makes a
+ * set of nodes that another group already has: with few different sets, the loss of several nodes at once is less
+ * likely to hit a majority of any group (Cidon et al., "Copysets", 2013).
  */
-public final class Placer {
+final class Placer {
 
     /** A replica moves for balance only if the difference between two nodes shrinks by this part of it. */
     private static final double GAIN_MIN = 0.1;
 
     /** What a group without records counts for, so that leaders and future records are distributed too. */
-    private static final long GROUP_BYTES = 64 << 20;
+    static final long GROUP_BYTES = 64 << 20;
 
-    private final Map<Integer, PlacementNode> nodes;
-    private final ToLongFunction<GroupPlacement> bytes;
-    private final List<GroupPlacement> groups;
-    private final Map<Integer, Long> load = new HashMap<>();
-    private final Map<Set<Integer>, Integer> sets = new HashMap<>();
+    /** A node gives away replicas while less than this part of its space is free. */
+    private static final double FREE_MIN = 0.1;
 
-    private Placer(
-            Collection<PlacementNode> nodes, Collection<GroupPlacement> groups, ToLongFunction<GroupPlacement> bytes) {
-        this.nodes = nodes.stream().collect(Collectors.toMap(PlacementNode::id, node -> node));
-        this.groups = new ArrayList<>(groups);
+    /** A node gets replicas that need not move only if this part of its space stays free. */
+    private static final double FREE_WANTED = 0.2;
+
+    /** Maximum number of replicas that a plan moves. */
+    private static final int STEPS_MAX = 2000;
+
+    /** What a plan may change; each includes those before it. */
+    enum Scope {
+        /** Moves replicas off nodes that are being emptied. */
+        EMPTYING,
+        /** Replaces lost nodes, and adds missing replicas. */
+        REPAIR,
+        /** Removes surplus replicas, and distributes the others over racks and nodes. */
+        BALANCE
+    }
+
+    private final Map<Integer, PlacementNode> nodes = new TreeMap<>();
+    private final Map<Integer, GroupPlacement> groups = new TreeMap<>();
+    private final IntToLongFunction bytes;
+    private final Map<Integer, Long> stored = new HashMap<>();
+    private final Map<Integer, Integer> replicas = new HashMap<>();
+    private final Map<List<Integer>, Integer> sets = new HashMap<>();
+
+    /** The space of each node for records, used or not. */
+    private final Map<Integer, Double> capacity = new HashMap<>();
+
+    /** Plans for the voters of a cluster; {@code bytes} is the size of the records of a group, by its number. */
+    Placer(Collection<PlacementNode> nodes, Collection<GroupPlacement> groups, IntToLongFunction bytes) {
         this.bytes = bytes;
-        nodes.forEach(node -> load.put(node.id(), 0L));
-        groups.forEach(group -> count(group, 1));
+        nodes.forEach(node -> this.nodes.put(node.id(), node));
+        groups.forEach(this::put);
+        nodes.forEach(node -> capacity.put(node.id(), (double) node.freeBytes() + stored(node.id())));
+    }
+
+    /** Counts a group on other nodes, or one more group. */
+    void put(GroupPlacement group) {
+        var before = groups.put(group.group(), group);
+        if (before != null) {
+            count(before, -1);
+        }
+        count(group, 1);
     }
 
     private void count(GroupPlacement group, int sign) {
-        group.nodes().forEach(node -> load.merge(node, sign * weight(group), Long::sum));
-        sets.merge(Set.copyOf(group.nodes()), sign, Integer::sum);
-    }
-
-    private long weight(GroupPlacement group) {
-        return bytes.applyAsLong(group) + GROUP_BYTES;
+        for (int node : group.nodes()) {
+            stored.merge(node, sign * bytes(group), Long::sum);
+            replicas.merge(node, sign, Integer::sum);
+        }
+        sets.merge(group.nodes(), sign, Integer::sum);
     }
 
     /**
-     * The next moves, the most urgent ones first: replicas of nodes that leave, missing replicas, then balance. Each is
-     * planned as if those before it were complete.
+     * One move for each group that changes, the most urgent ones first.
      *
-     * @param nodes the members of the cluster
-     * @param groups the present placements
-     * @param bytes the size of the records of a group
-     * @param movesMax maximum number of moves
+     * @param scopes what may change in each group; empty for nothing
      */
-    public static List<PlacementMove> plan(
-            Collection<PlacementNode> nodes,
-            Collection<GroupPlacement> groups,
-            ToLongFunction<GroupPlacement> bytes,
-            int movesMax) {
-        var placer = new Placer(nodes, groups, bytes);
-        var moves = new ArrayList<PlacementMove>();
-        for (var move = placer.next(); move.isPresent() && moves.size() < movesMax; move = placer.next()) {
-            moves.add(move.get());
-            placer.apply(move.get());
+    List<PlacementMove> plan(Function<GroupPlacement, Optional<Scope>> scopes) {
+        var allowed = new HashMap<Integer, Scope>();
+        groups.values().forEach(group -> scopes.apply(group).ifPresent(scope -> allowed.put(group.group(), scope)));
+        var moves = new LinkedHashMap<Integer, PlacementMove>();
+        for (int steps = 0; steps < STEPS_MAX; steps++) {
+            var step = next(allowed);
+            if (step.isEmpty()) {
+                break;
+            }
+            put(step.get().after());
+            moves.merge(
+                    step.get().before().group(),
+                    step.get(),
+                    (first, last) ->
+                            new PlacementMove(first.before(), last.nodes(), first.sizeBytes(), first.reason()));
         }
-        return moves;
+        return moves.values().stream()
+                .filter(move -> !move.nodes().equals(move.before().nodes()))
+                .toList();
     }
 
-    /** The nodes for a new group. */
-    public static List<Integer> choose(
-            Collection<PlacementNode> nodes,
-            Collection<GroupPlacement> groups,
-            ToLongFunction<GroupPlacement> bytes,
-            int replicas) {
-        var placer = new Placer(nodes, groups, bytes);
+    private Optional<PlacementMove> next(Map<Integer, Scope> allowed) {
+        Function<Scope, Stream<GroupPlacement>> within = scope -> groups.values().stream()
+                .filter(group -> allowed.containsKey(group.group())
+                        && allowed.get(group.group()).compareTo(scope) >= 0);
+        return first(within.apply(Scope.REPAIR), group -> replacement(group, this::isLost))
+                .or(() -> first(within.apply(Scope.REPAIR), this::missing))
+                .or(() -> first(within.apply(Scope.EMPTYING), group -> replacement(group, this::isEmptied)))
+                .or(() -> first(within.apply(Scope.BALANCE), this::surplus))
+                .or(() -> first(within.apply(Scope.BALANCE), this::spreading))
+                .or(() -> balancing(within.apply(Scope.BALANCE).toList()));
+    }
+
+    private static <T> Optional<PlacementMove> first(Stream<T> choices, Function<T, Optional<PlacementMove>> move) {
+        return choices.map(move).flatMap(Optional::stream).findFirst();
+    }
+
+    /** The nodes for a new group; fewer if not enough are reachable. */
+    List<Integer> choose(int count) {
         var chosen = new ArrayList<Integer>();
-        for (var next = placer.best(chosen); next.isPresent() && chosen.size() < replicas; next = placer.best(chosen)) {
+        while (chosen.size() < count) {
+            var next = best(chosen, node -> (is(node, State.USABLE) || is(node, State.STARTING)) && fits(node, 0, 0));
+            if (next.isEmpty()) {
+                break;
+            }
             chosen.add(next.get());
         }
-        return chosen.stream().sorted().toList();
+        return chosen;
+    }
+
+    /** A node that is not a voter any more counts as lost. */
+    private boolean isLost(int node) {
+        return !nodes.containsKey(node) || is(node, State.LOST);
+    }
+
+    private boolean isEmptied(int node) {
+        return is(node, State.EMPTIED);
+    }
+
+    private boolean is(int node, State state) {
+        return nodes.containsKey(node) && nodes.get(node).state() == state;
     }
 
     /**
-     * The node that should lead each data group, by its number: each node about equally many. Depends only on the
-     * placement, so that all nodes agree.
-     *
-     * @param drained nodes that should not lead
+     * Replaces one node that leaves. Without a replacement a group shrinks only if the node can't return and no other
+     * will become usable: a lost node that returns would have to copy everything again.
      */
-    public static Map<Integer, Integer> leaders(Collection<GroupPlacement> groups, Collection<Integer> drained) {
-        var leaders = new HashMap<Integer, Integer>();
-        var led = new HashMap<Integer, Integer>();
-        for (var group : groups) {
-            group.nodes().stream()
-                    .filter(node -> !drained.contains(node))
-                    .min(Comparator.comparingInt((Integer node) -> led.getOrDefault(node, 0))
-                            .thenComparingInt(node -> Math.floorMod(node - group.group(), groups.size())))
-                    .ifPresent(node -> {
-                        leaders.put(group.group(), node);
-                        led.merge(node, 1, Integer::sum);
-                    });
-        }
-        return leaders;
-    }
-
-    private void apply(PlacementMove move) {
-        count(move.before(), -1);
-        groups.remove(move.before());
-        var after = move.after();
-        groups.add(after);
-        count(after, 1);
-    }
-
-    private Optional<PlacementMove> next() {
-        return replacement().or(this::missing).or(this::surplus).or(this::balancing);
-    }
-
-    private boolean leaves(int node) {
-        return !nodes.containsKey(node) || nodes.get(node).state() == State.LEAVES;
-    }
-
-    private Optional<PlacementMove> replacement() {
-        for (var group : byNumber()) {
-            var kept = group.nodes().stream().filter(node -> !leaves(node)).toList();
-            if (kept.size() < group.nodes().size()) {
-                var gone =
-                        group.nodes().stream().filter(this::leaves).findFirst().orElseThrow();
-                var next = best(kept);
-                if (next.isPresent()) {
-                    return Optional.of(
-                            new PlacementMove(group, with(without(group, gone), next.get()), "replaces node " + gone));
-                }
-                if (!kept.isEmpty()) {
-                    return Optional.of(
-                            new PlacementMove(group, without(group, gone), "no other node can replace node " + gone));
-                }
+    private Optional<PlacementMove> replacement(GroupPlacement group, IntPredicate leaves) {
+        return first(group.nodes().stream().filter(leaves::test), gone -> {
+            var rest = without(group, gone);
+            if (rest.size() >= group.replicas()) {
+                return move(group, rest, "leaves node " + gone);
             }
-        }
-        return Optional.empty();
+            boolean shrinks = !is(gone, State.LOST)
+                    && !rest.isEmpty()
+                    && nodes.keySet().stream().allMatch(node -> group.has(node) || isLost(node) || isEmptied(node));
+            return target(group, rest, 0)
+                    .flatMap(to -> move(group, with(rest, to), "replaces node " + gone))
+                    .or(() -> shrinks ? move(group, rest, "no other node can replace node " + gone) : Optional.empty());
+        });
     }
 
-    private Optional<PlacementMove> missing() {
-        for (var group : byNumber()) {
-            if (group.nodes().size() < group.replicas()) {
-                var next = best(group.nodes());
-                if (next.isPresent()) {
-                    return Optional.of(new PlacementMove(
-                            group,
-                            with(group.nodes(), next.get()),
-                            "has " + group.nodes().size() + " of " + group.replicas() + " replicas"));
-                }
-            }
-        }
-        return Optional.empty();
+    private Optional<PlacementMove> missing(GroupPlacement group) {
+        int has = group.nodes().size();
+        return has >= group.replicas()
+                ? Optional.empty()
+                : target(group, group.nodes(), 0)
+                        .flatMap(to -> move(
+                                group,
+                                with(group.nodes(), to),
+                                "has " + has + " of " + group.replicas() + " replicas"));
     }
 
     /** Removes one replica of a group that has more than it needs, if possible one in the rack of another. */
-    private Optional<PlacementMove> surplus() {
-        return byNumber().stream()
-                .filter(group -> group.nodes().size() > group.replicas())
-                .findFirst()
-                .flatMap(group -> group.nodes().stream()
+    private Optional<PlacementMove> surplus(GroupPlacement group) {
+        int has = group.nodes().size();
+        return has <= group.replicas()
+                ? Optional.empty()
+                : group.nodes().stream()
                         .max(Comparator.comparingInt((Integer node) -> racks(without(group, node)))
                                 .thenComparingLong(this::load))
-                        .map(node -> new PlacementMove(
-                                group,
-                                without(group, node),
-                                "has " + group.nodes().size() + " replicas and needs " + group.replicas())));
+                        .flatMap(node -> move(
+                                group, without(group, node), "has " + has + " replicas and needs " + group.replicas()));
     }
 
-    /** Moves one replica from a loaded node to one with less load, if that makes a difference. */
-    private Optional<PlacementMove> balancing() {
-        var byLoad = nodes.values().stream()
-                .sorted(Comparator.comparingLong((PlacementNode node) -> load(node.id()))
-                        .reversed()
-                        .thenComparingInt(PlacementNode::id))
+    /** Moves one replica to a rack that the group has none in. */
+    private Optional<PlacementMove> spreading(GroupPlacement group) {
+        int racks = racks(group.nodes());
+        var doubled = group.nodes().stream()
+                .filter(node -> racks(without(group, node)) == racks)
+                .max(Comparator.comparingLong(this::load));
+        return doubled.flatMap(from -> target(group, without(group, from), FREE_WANTED)
+                .map(to -> with(without(group, from), to))
+                .filter(after -> racks(after) > racks)
+                .flatMap(after -> move(group, after, "has several replicas in rack " + rack(from))));
+    }
+
+    /** Moves one replica off a node whose disk is nearly full, or from a loaded node to one with less load. */
+    private Optional<PlacementMove> balancing(List<GroupPlacement> movable) {
+        var largestFirst = movable.stream()
+                .sorted(Comparator.comparingLong(this::bytes).reversed())
                 .toList();
-        for (var from : byLoad) {
-            var mine = byNumber().stream()
-                    .filter(group -> group.has(from.id()))
-                    .sorted(Comparator.comparingLong(this::weight).reversed())
-                    .toList();
-            for (var group : mine) {
-                var rest = without(group, from.id());
-                var to = best(rest).filter(node -> node != from.id() && !group.has(node));
-                if (to.isPresent()) {
-                    long difference = load(from.id()) - load(to.get());
-                    long after = Math.abs(difference - 2 * weight(group));
-                    if (difference - after > GAIN_MIN * load(from.id())
-                            && racks(with(rest, to.get())) >= racks(group.nodes())) {
-                        return Optional.of(
-                                new PlacementMove(group, with(rest, to.get()), "balances node " + from.id()));
+        var byLoad = nodes.keySet().stream()
+                .sorted(Comparator.comparingLong(this::load).reversed());
+        return first(
+                byLoad,
+                from -> first(largestFirst.stream().filter(group -> group.has(from)), group -> relief(group, from)));
+    }
+
+    private Optional<PlacementMove> relief(GroupPlacement group, int from) {
+        var rest = without(group, from);
+        return target(group, rest, FREE_WANTED)
+                .filter(to -> racks(with(rest, to)) >= racks(group.nodes()))
+                .flatMap(to -> {
+                    if (!fits(from, 0, FREE_MIN) && bytes(group) > 0) {
+                        return move(group, with(rest, to), "node " + from + " is nearly full");
                     }
-                }
-            }
-        }
-        return Optional.empty();
+                    long difference = load(from) - load(to);
+                    long after = Math.abs(difference - 2 * (bytes(group) + GROUP_BYTES));
+                    return difference - after > GAIN_MIN * load(from)
+                            ? move(group, with(rest, to), "balances node " + from)
+                            : Optional.empty();
+                });
     }
 
-    private List<GroupPlacement> byNumber() {
-        return groups.stream()
-                .sorted(Comparator.comparingInt(GroupPlacement::group))
-                .toList();
+    private Optional<PlacementMove> move(GroupPlacement group, List<Integer> to, String reason) {
+        return Optional.of(new PlacementMove(group, to, bytes(group), reason));
+    }
+
+    /** The best node for another replica of a group beside {@code others}, on which a part of the space stays free. */
+    private Optional<Integer> target(GroupPlacement group, List<Integer> others, double free) {
+        return best(others, node -> is(node, State.USABLE) && !group.has(node) && fits(node, bytes(group), free));
+    }
+
+    private boolean fits(int node, long more, double free) {
+        return stored(node) + more < (1 - free) * capacity.getOrDefault(node, 0.0);
+    }
+
+    private Optional<Integer> best(List<Integer> others, IntPredicate qualifies) {
+        return nodes.keySet().stream()
+                .filter(node -> !others.contains(node) && qualifies.test(node))
+                .min(Comparator.comparingLong((Integer node) -> others.stream()
+                                .filter(other -> rack(other).equals(rack(node)))
+                                .count())
+                        .thenComparingLong(this::load)
+                        .thenComparingInt(node -> -sets.getOrDefault(with(others, node), 0)));
+    }
+
+    private long bytes(GroupPlacement group) {
+        return bytes.applyAsLong(group.group());
+    }
+
+    private long stored(int node) {
+        return stored.getOrDefault(node, 0L);
     }
 
     private long load(int node) {
-        return load.getOrDefault(node, 0L);
+        return stored(node) + GROUP_BYTES * replicas.getOrDefault(node, 0);
     }
 
-    /** The best node for another replica beside these; empty if there is none. */
-    private Optional<Integer> best(Collection<Integer> others) {
-        return nodes.values().stream()
-                .filter(node -> node.state() == State.USABLE && !others.contains(node.id()))
-                .min(Comparator.comparingLong((PlacementNode node) -> sameRack(node, others))
-                        .thenComparingLong(node -> load(node.id()))
-                        .thenComparingInt(
-                                node -> -sets.getOrDefault(Set.copyOf(with(List.copyOf(others), node.id())), 0))
-                        .thenComparingInt(PlacementNode::id))
-                .map(PlacementNode::id);
+    /** A node without a rack is alone in one. */
+    private String rack(int id) {
+        var node = nodes.get(id);
+        return node == null || node.rack().isEmpty() ? "of node " + id : node.rack();
     }
 
-    private long sameRack(PlacementNode node, Collection<Integer> others) {
-        return node.rack().isEmpty()
-                ? 0
-                : others.stream()
-                        .map(nodes::get)
-                        .filter(other -> other != null && other.rack().equals(node.rack()))
-                        .count();
+    private int racks(List<Integer> some) {
+        return (int) some.stream().map(this::rack).distinct().count();
     }
 
-    private int racks(Collection<Integer> group) {
-        var racks = new HashSet<String>();
-        for (int node : group) {
-            var known = nodes.get(node);
-            if (known != null) {
-                racks.add(known.rack().isEmpty() ? "node " + node : known.rack());
-            }
-        }
-        return racks.size();
-    }
-
-    private static List<Integer> with(List<Integer> nodes, int node) {
-        var more = new ArrayList<>(nodes);
-        more.add(node);
-        return more;
+    private static List<Integer> with(List<Integer> some, int node) {
+        return Stream.concat(some.stream(), Stream.of(node)).sorted().toList();
     }
 
     private static List<Integer> without(GroupPlacement group, int gone) {

@@ -5,6 +5,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,15 +79,20 @@ public record DataCheckpoint(
 
     /** Some partitions of an image, by topic. */
     public static List<Topic> partitions(DataGroupImage image, Collection<PartitionId> ids) {
-        return image.topics().stream()
-                .map(placed -> new Topic(
-                        placed.topic(),
-                        placed.metadataIndex(),
-                        image.partitionsOf(placed.topic())
-                                .filter(ids::contains)
-                                .map(id -> partition(id, image.partition(id), false))
-                                .toList()))
-                .filter(topic -> !topic.partitions.isEmpty())
+        return ids.stream()
+                .filter(image::has)
+                .collect(Collectors.groupingBy(PartitionId::topicId, LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(some -> {
+                    var placed = image.topic(some.getKey()).orElseThrow();
+                    return new Topic(
+                            placed.topic(),
+                            placed.metadataIndex(),
+                            some.getValue().stream()
+                                    .map(id -> partition(id, image.partition(id), false))
+                                    .toList());
+                })
                 .toList();
     }
 

@@ -204,6 +204,12 @@ public final class DataMachine {
         for (var adopted : adopt.topics()) {
             var topic = adopted.topic();
             var before = next;
+            if (before.topic(topic.id())
+                    .filter(known -> known.metadataIndex() > adopted.metadataIndex())
+                    .isPresent()) {
+                // A late repetition: its topic lacks the partitions that were adopted since.
+                continue;
+            }
             var missing = adopted.partitions().stream()
                     .filter(partition -> !before.has(topic.partition(partition.partition())))
                     .toList();

@@ -130,11 +130,14 @@ public record ClusterHandlers(Partitions backend, Path logDirectory) {
 
     private Stream<DescribeLogDirsPartition> partition(TopicState topic, int number) {
         return switch (backend.status(topic.partition(number))) {
+            // The offsets of a partition are unknown on a node without its replica.
             case Outcome.Done<PartitionStatus>(var status) ->
-                Stream.of(new DescribeLogDirsPartition()
-                        .setPartitionIndex(number)
-                        .setPartitionSize(status.sizeBytes())
-                        .setOffsetLag(0));
+                status.highWatermark() < 0
+                        ? Stream.empty()
+                        : Stream.of(new DescribeLogDirsPartition()
+                                .setPartitionIndex(number)
+                                .setPartitionSize(status.sizeBytes())
+                                .setOffsetLag(0));
             case Outcome.Rejected<PartitionStatus> _, Outcome.Unknown<PartitionStatus> _ -> Stream.empty();
         };
     }

@@ -20,8 +20,12 @@ import org.apache.kafka.common.requests.MetadataResponse;
 record PartitionView(Errors error, int leader, int epoch, List<Integer> replicas, List<Integer> inSync) {
 
     static PartitionView of(Partitions backend, TopicState topic, int partition) {
+        var placement = backend.metadata()
+                .control()
+                .placed(topic.groups().get(partition))
+                .orElse(null);
         return switch (backend.replicas(topic.partition(partition))
-                .map(replicas -> replicas.inAssignedOrder(topic.assigned(), partition))) {
+                .map(replicas -> replicas.reported(topic, partition, placement))) {
             case Outcome.Done<PartitionReplicas>(var found) ->
                 new PartitionView(
                         found.leader().isPresent() ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE,

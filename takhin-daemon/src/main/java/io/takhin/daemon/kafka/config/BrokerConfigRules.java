@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.config;
 
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.Map;
@@ -11,13 +12,17 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /**
- * Determines which broker configs can be changed at runtime. Cluster-wide: topic defaults and connection limits. For a
- * single node: only connection limits, because topics have the same defaults on all nodes.
+ * Determines which broker configs can be changed at runtime. Cluster-wide: topic defaults, connection limits and
+ * throttles. For a single node: no topic defaults, because topics have the same defaults on all nodes.
  */
 final class BrokerConfigRules {
 
     /** Limits of a node's connections. */
     private static final Set<String> CONNECTIONS = Set.of("max.connections", "max.connections.per.ip");
+
+    /** What kafka-reassign-partitions sets (KIP-73). Only the node that copies is limited. */
+    private static final Set<String> THROTTLES =
+            Set.of(ClusterControl.COPY_THROTTLE, "leader.replication.throttled.rate");
 
     private final TopicConfigRules topics;
     private final Set<String> fixed;
@@ -33,12 +38,17 @@ final class BrokerConfigRules {
     }
 
     boolean isDynamic(String name) {
-        return CONNECTIONS.contains(name) || topics.brokerNames().containsKey(name);
+        return CONNECTIONS.contains(name)
+                || THROTTLES.contains(name)
+                || topics.brokerNames().containsKey(name);
     }
 
     ConfigType typeOf(String name) {
         if (CONNECTIONS.contains(name)) {
             return ConfigType.INT;
+        }
+        if (THROTTLES.contains(name)) {
+            return ConfigType.LONG;
         }
         var topicConfig = topics.brokerNames().get(name);
         return topicConfig == null ? ConfigType.STRING : ConfigTypes.ofTopicConfig(topicConfig);
@@ -85,6 +95,11 @@ final class BrokerConfigRules {
                                         "config " + name + " can't be changed at runtime: it is set in the"
                                                 + " configuration file; edit the file and restart the node")
                                 : new ApiError(Errors.INVALID_CONFIG, "unknown broker config " + name));
+            }
+            if (THROTTLES.contains(name) && !set.getValue().trim().matches("[1-9][0-9]{0,17}")) {
+                return Optional.of(new ApiError(
+                        Errors.INVALID_CONFIG,
+                        "config " + name + " must be a positive number of bytes per second, not " + set.getValue()));
             }
             if (CONNECTIONS.contains(name) && !set.getValue().trim().matches("[1-9][0-9]{0,6}")) {
                 return Optional.of(new ApiError(

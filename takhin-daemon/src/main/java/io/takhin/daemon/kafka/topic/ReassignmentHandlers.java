@@ -1,13 +1,22 @@
 package io.takhin.daemon.kafka.topic;
 
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.api.KafkaErrors;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.log.PartitionReplicas;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,16 +35,16 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
 import org.apache.kafka.common.requests.RequestContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reassignments of partitions (KIP-455). Replicas move with their data group, which the cluster places itself: moves in
- * progress are listed, and a request is accepted only if it changes nothing.
+ * Reassignments of partitions (KIP-455). Replicas move with their data group, so the reassignment of a partition moves
+ * all others of that group to the same nodes. Of several for one group the first one counts.
  */
 public final class ReassignmentHandlers {
 
-    private static final String REFUSAL =
-            "replicas move with all partitions of their data group, and the cluster chooses"
-                    + " their nodes: see takhin cluster balance, and takhin server drain --data to empty a node";
+    private static final String EVERYWHERE =
+            "every voter has all partitions; in a cluster of more than three, takhin cluster balance distributes them";
 
     private final Backend backend;
 
@@ -75,22 +84,22 @@ public final class ReassignmentHandlers {
 
     private Optional<OngoingPartitionReassignment> ongoing(TopicState topic, int number) {
         var now = replicas(topic, number);
-        return backend.metadata()
-                .control()
-                .placed(topic.groups().get(number))
-                .map(placement -> placement.nodes())
-                .filter(next -> !now.isEmpty() && !next.equals(now))
+        return placement(topic, number)
+                .filter(next -> isMoving(next, now))
                 .map(next -> new OngoingPartitionReassignment()
                         .setPartitionIndex(number)
-                        .setReplicas(Stream.concat(now.stream(), next.stream())
-                                .distinct()
+                        .setReplicas(Stream.concat(next.ordered(next.nodes()).stream(), next.removing(now).stream())
                                 .toList())
-                        .setAddingReplicas(next.stream()
-                                .filter(node -> !now.contains(node))
-                                .toList())
-                        .setRemovingReplicas(now.stream()
-                                .filter(node -> !next.contains(node))
-                                .toList()));
+                        .setAddingReplicas(next.adding(now))
+                        .setRemovingReplicas(next.removing(now)));
+    }
+
+    private Optional<GroupPlacement> placement(TopicState topic, int number) {
+        return backend.metadata().control().placed(topic.groups().get(number));
+    }
+
+    private static boolean isMoving(GroupPlacement placement, List<Integer> replicas) {
+        return !replicas.isEmpty() && !placement.nodes().equals(replicas);
     }
 
     private List<Integer> replicas(TopicState topic, int number) {
@@ -99,39 +108,114 @@ public final class ReassignmentHandlers {
                 : List.of();
     }
 
-    /** Accepts what changes nothing. */
+    /** Starts or cancels reassignments; answers when they are stored, before any record is copied. */
     public CompletableFuture<Reply> alter(RequestContext context, AlterPartitionReassignmentsRequest request) {
-        return Reply.now(new AlterPartitionReassignmentsResponse(new AlterPartitionReassignmentsResponseData()
-                .setResponses(request.data().topics().stream()
-                        .map(topic -> new ReassignableTopicResponse()
-                                .setName(topic.name())
-                                .setPartitions(topic.partitions().stream()
-                                        .map(partition ->
-                                                answer(partition.partitionIndex(), error(topic.name(), partition)))
-                                        .toList()))
-                        .toList())));
+        var alteration =
+                new Alteration(ChangeTimeouts.options(false, request.data().timeoutMs()));
+        var response = new AlterPartitionReassignmentsResponseData();
+        var pending = new ArrayList<CompletableFuture<?>>();
+        for (var topic : request.data().topics()) {
+            var answers = new ReassignableTopicResponse().setName(topic.name());
+            response.responses().add(answers);
+            for (var wanted : topic.partitions()) {
+                var answer = new ReassignablePartitionResponse().setPartitionIndex(wanted.partitionIndex());
+                answers.partitions().add(answer);
+                pending.add(alteration
+                        .alter(topic.name(), wanted)
+                        .thenAccept(error ->
+                                answer.setErrorCode(error.error().code()).setErrorMessage(error.message())));
+            }
+        }
+        return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+                .thenCompose(_ -> Reply.now(new AlterPartitionReassignmentsResponse(response)));
     }
 
-    private static ReassignablePartitionResponse answer(int number, ApiError error) {
-        return new ReassignablePartitionResponse()
-                .setPartitionIndex(number)
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.message());
-    }
+    /**
+     * What a request has asked for a data group.
+     *
+     * @param partition the first partition of the group in the request
+     * @param nodes its nodes, null to cancel
+     */
+    private record Asked(String partition, @Nullable List<Integer> nodes, CompletableFuture<ApiError> result) {}
 
-    private ApiError error(String name, ReassignablePartition wanted) {
-        var topic = backend.metadata()
-                .topic(name)
-                .filter(known -> wanted.partitionIndex() >= 0 && wanted.partitionIndex() < known.partitionCount());
-        if (topic.isEmpty()) {
-            return ApiError.fromThrowable(Errors.UNKNOWN_TOPIC_OR_PARTITION.exception());
+    /** The changes of one request. */
+    private final class Alteration {
+        private final ChangeOptions options;
+        private final ClusterView cluster = backend.cluster();
+        private final Map<Integer, Asked> byGroup = new HashMap<>();
+
+        Alteration(ChangeOptions options) {
+            this.options = options;
         }
-        var nodes = wanted.replicas();
-        if (nodes == null) {
-            return new ApiError(Errors.NO_REASSIGNMENT_IN_PROGRESS, "only the cluster starts reassignments");
+
+        CompletableFuture<ApiError> alter(String name, ReassignablePartition wanted) {
+            int number = wanted.partitionIndex();
+            var topic = backend.metadata().topic(name).filter(known -> number >= 0 && number < known.partitionCount());
+            if (topic.isEmpty()) {
+                return answer(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+            }
+            var nodes = wanted.replicas();
+            var now = replicas(topic.get(), number);
+            var placement = placement(topic.get(), number);
+            if (placement.isEmpty()) {
+                return nodes == null
+                        ? answer(Errors.NO_REASSIGNMENT_IN_PROGRESS, EVERYWHERE)
+                        : Set.copyOf(nodes).equals(Set.copyOf(now))
+                                ? CompletableFuture.completedFuture(ApiError.NONE)
+                                : answer(Errors.INVALID_REPLICA_ASSIGNMENT, EVERYWHERE);
+            }
+            var first = byGroup.computeIfAbsent(
+                    placement.get().group(),
+                    _ -> new Asked(
+                            name + "-" + number,
+                            nodes,
+                            nodes == null ? cancel(placement.get(), now) : start(placement.get(), now, nodes)));
+            return Objects.equals(first.nodes, nodes)
+                    ? first.result
+                    : answer(
+                            Errors.INVALID_REPLICA_ASSIGNMENT,
+                            "it is in one data group with " + first.partition + ", and they have the same replicas:"
+                                    + " see the column GROUP of takhin topic describe -o wide");
         }
-        return new HashSet<>(nodes).equals(new HashSet<>(replicas(topic.get(), wanted.partitionIndex())))
-                ? ApiError.NONE
-                : new ApiError(Errors.INVALID_REPLICA_ASSIGNMENT, REFUSAL);
+
+        private CompletableFuture<ApiError> start(GroupPlacement placement, List<Integer> now, List<Integer> nodes) {
+            var target = placement.ordered(placement.nodes());
+            if (target.equals(nodes)) {
+                return CompletableFuture.completedFuture(ApiError.NONE);
+            }
+            var voters = cluster.nodes().stream()
+                    .filter(ClusterView.Node::voter)
+                    .map(ClusterView.Node::id)
+                    .sorted()
+                    .toList();
+            if (!voters.containsAll(nodes) || Set.copyOf(nodes).size() < nodes.size()) {
+                return answer(Errors.INVALID_REPLICA_ASSIGNMENT, "expected different nodes of " + voters);
+            }
+            if (placement.reassignment() != null && isMoving(placement, now)) {
+                return answer(
+                        Errors.REASSIGNMENT_IN_PROGRESS,
+                        "its data group is moving to " + target + ": wait for that, or cancel it");
+            }
+            return reassign(placement, new Reassignment(nodes, target));
+        }
+
+        private CompletableFuture<ApiError> cancel(GroupPlacement placement, List<Integer> now) {
+            var running = placement.reassignment();
+            if (!isMoving(placement, now)) {
+                return answer(Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
+            }
+            return running == null || !placement.nodes().containsAll(running.nodes())
+                    ? answer(
+                            Errors.INVALID_REQUEST, "the cluster moves it by itself: see takhin cluster balance --stop")
+                    : reassign(placement, new Reassignment(running.before(), running.before()));
+        }
+
+        private CompletableFuture<ApiError> reassign(GroupPlacement placement, Reassignment wanted) {
+            return backend.reassign(placement.group(), wanted, options).thenApply(KafkaErrors::of);
+        }
+
+        private static CompletableFuture<ApiError> answer(Errors error, String message) {
+            return CompletableFuture.completedFuture(new ApiError(error, message));
+        }
     }
 }

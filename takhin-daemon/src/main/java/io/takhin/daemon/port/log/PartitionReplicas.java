@@ -1,8 +1,10 @@
 package io.takhin.daemon.port.log;
 
-import io.takhin.daemon.core.metadata.ReplicaAssignment;
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.TopicState;
 import java.util.List;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader and replicas of a partition, which a node knows as soon as it knows the topic.
@@ -24,11 +26,16 @@ public record PartitionReplicas(OptionalInt leader, int leaderEpoch, List<Intege
     }
 
     /**
-     * The replicas as reported to clients: the assigned nodes that have a replica, in the order of the assignment. All
-     * replicas if there is none of them, or no assignment.
+     * The replicas as reported to clients. With a placement all of them, in the order of its reassignment. Otherwise
+     * the nodes of the topic's assignment that have a replica, in its order; all if there is none of them.
      */
-    public PartitionReplicas inAssignedOrder(ReplicaAssignment assignment, int partition) {
-        var named = assignment.of(partition).stream().filter(replicas::contains).toList();
+    public PartitionReplicas reported(TopicState topic, int partition, @Nullable GroupPlacement placement) {
+        var named = placement != null
+                ? placement.ordered(replicas)
+                : topic.assigned().of(partition).stream()
+                        .filter(replicas::contains)
+                        .toList();
+
         return named.isEmpty()
                 ? this
                 : new PartitionReplicas(

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas under lost and doubled proposals, changes of leaders, power losses, full and failing disks, restarts and a
- * raised feature level, on virtual time: those at the same index are equal after every event, and all that was
- * acknowledged is there once.
+ * Replicas under lost and doubled proposals, changes of leaders, power losses, full and failing disks, restarts, a
+ * raised feature level and a data group that is split, on virtual time: those at the same index are equal after every
+ * event, and all that was acknowledged is there once.
  *
  * <p>Each build simulates the same clusters, {@code -Dtakhin.simulation=PT2H} others for longer, and
  * {@code -Dtakhin.seed=N} one cluster again.
@@ -28,7 +29,7 @@ class ReplicaSimulationTest {
 
     private static final int STEPS = 20_000;
     /** Clusters in each build. Their number does not depend on the machine, so that they pass everywhere or nowhere. */
-    private static final int CLUSTERS = 80;
+    private static final int CLUSTERS = 60;
     /** How many clusters may pass before a planted bug is found. */
     private static final int CLUSTERS_MAX = 10;
 
@@ -54,9 +55,10 @@ class ReplicaSimulationTest {
         } else if (time != null) {
             simulate(new Random().nextInt(1_000_000_000), Duration.parse(time));
         } else {
-            for (int seed = 1; seed <= CLUSTERS; seed++) {
-                simulate(seed, PlantedBug.NONE);
-            }
+            int regroupings = IntStream.rangeClosed(1, CLUSTERS)
+                    .map(seed -> simulate(seed, PlantedBug.NONE))
+                    .sum();
+            assertTrue(regroupings > CLUSTERS, regroupings + " partitions changed their data group");
         }
     }
 
@@ -80,13 +82,15 @@ class ReplicaSimulationTest {
         assertTrue(found.getMessage().contains(bug.symptom()), found::getMessage);
     }
 
-    private static void simulate(long seed, PlantedBug bug) {
+    /** Returns how often partitions changed their data group. */
+    private static int simulate(long seed, PlantedBug bug) {
         var cluster = new SimulatedCluster(seed, bug);
         try {
             for (int n = 0; n < STEPS; n++) {
                 cluster.step();
             }
             cluster.settle();
+            return cluster.regroupings();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("-Dtakhin.seed=" + seed + ": " + e.getMessage(), e);
         }

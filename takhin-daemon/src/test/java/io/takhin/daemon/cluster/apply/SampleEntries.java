@@ -9,6 +9,7 @@ import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -104,12 +105,14 @@ final class SampleEntries {
                 new MetadataCommand.StartRegrouping(regrouping),
                 new MetadataCommand.EndRegrouping(regrouping),
                 new MetadataCommand.PlaceGroups(List.of(group.complete())),
-                new MetadataCommand.ReplaceGroup(placement(3, 1)));
+                new MetadataCommand.ReassignGroup(0, new Reassignment(List.of(3, 1, 2), List.of(1, 2, 4))),
+                new MetadataCommand.ReplaceGroup(placement(3, 1), null),
+                new MetadataCommand.ReplaceGroup(placement(4, 3), true));
     }
 
     private static GroupPlacement placement(int group, int parent) {
         var seed = new GroupSeed(List.of(new NodeAddress(1, "db1:7000")), 10_000);
-        return new GroupPlacement(group, List.of(1, 2, 3, 4), 3, 1, seed, parent);
+        return GroupPlacement.first(group, List.of(1, 2, 3, 4), 3, seed, parent);
     }
 
     static List<DataCommand> data() {

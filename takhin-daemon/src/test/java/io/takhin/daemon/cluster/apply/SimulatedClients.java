@@ -157,7 +157,8 @@ final class SimulatedClients {
                 } else {
                     CommittedHistory.check(
                             rejection.reason() == Reason.OUT_OF_ORDER_SEQUENCE
-                                    || rejection.reason() == Reason.UNKNOWN_PARTITION,
+                                    || rejection.reason() == Reason.UNKNOWN_PARTITION
+                                    || rejection.reason() == Reason.NOT_LEADER,
                             batch + " was refused: " + rejection);
                 }
             }

@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
 final class SimulatedCluster {
 
     static final int NODES = 3;
-    static final int DATA_GROUPS = 2;
+    /** The last one is added later, and takes partitions over. */
+    static final int DATA_GROUPS = 3;
 
     /** How deep events run in the middle of others. */
     private static final int DEPTH_MAX = 2;
@@ -35,6 +36,8 @@ final class SimulatedCluster {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final SimulatedClients clients;
     private final SimulatedOperators operators;
+    private final SimulatedSplits splits = new SimulatedSplits(this);
+    private boolean settling;
     private long nanoTime = 1;
     private int depth;
 
@@ -81,6 +84,14 @@ final class SimulatedCluster {
     Optional<SimulatedReplica> leader(String group) {
         int leader = raft(group).leader();
         return leader == SimulatedRaft.NONE ? Optional.empty() : replica(leader, group);
+    }
+
+    /** A group's replicas on the nodes that run. */
+    List<SimulatedReplica> replicas(String group) {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> replica(node, group))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private Optional<SimulatedReplica> replica(int node, String group) {
@@ -145,6 +156,16 @@ final class SimulatedCluster {
         }
     }
 
+    /** Lets time pass for a caller that waits. */
+    void pass() {
+        if (settling) {
+            nodes.forEach(this::progress);
+            nodes.forEach(node -> unlessEnded(node::work));
+        } else {
+            step();
+        }
+    }
+
     /** Has something happen. */
     void step() {
         nanoTime += random.nextInt(20_000_000);
@@ -154,8 +175,12 @@ final class SimulatedCluster {
             progress(node);
         } else if (what < 780) {
             clients.act();
-        } else if (what < 850) {
+        } else if (what < 846) {
             operators.act();
+        } else if (what < 850) {
+            if (depth == 0) {
+                splits.act();
+            }
         } else if (what < 930) {
             unlessEnded(node::work);
         } else if (what < 932) {
@@ -186,6 +211,17 @@ final class SimulatedCluster {
             node.disk().setFull(false);
             node.disk().setFailing(false);
         }
+    }
+
+    /** Crashes all nodes at once, unless the faults have ended. */
+    void losePower() {
+        if (!settling) {
+            nodes.forEach(SimulatedNode::crash);
+        }
+    }
+
+    int regroupings() {
+        return splits.regroupings();
     }
 
     private void elect(SimulatedRaft raft) {
@@ -244,6 +280,7 @@ final class SimulatedCluster {
 
     /** Ends all faults and checks what the replicas have once all is quiet. */
     void settle() {
+        settling = true;
         for (int round = 0; round < 400; round++) {
             nanoTime += 1_000_000_000;
             for (var node : nodes) {
@@ -257,11 +294,11 @@ final class SimulatedCluster {
                     .filter(raft -> raft.leader() == SimulatedRaft.NONE)
                     .forEach(this::elect);
             for (int n = 0; n < 20; n++) {
-                nodes.forEach(this::progress);
-                nodes.forEach(node -> unlessEnded(node::work));
+                pass();
             }
             nodes.forEach(node -> unlessEnded(() -> node.groups().forEach(SimulatedReplica::recover)));
             nodes.forEach(node -> unlessEnded(() -> node.groups().forEach(SimulatedReplica::writeCheckpoint)));
+            splits.finish();
             operators.reconcile();
             clients.retry();
             if (isQuiet()) {
@@ -274,6 +311,7 @@ final class SimulatedCluster {
 
     private boolean isQuiet() {
         return clients.isQuiet()
+                && splits.isQuiet()
                 && operators.isQuiet()
                 && nodes.stream()
                         .allMatch(node -> node.isRunning()

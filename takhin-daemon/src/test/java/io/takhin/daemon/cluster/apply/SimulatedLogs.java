@@ -34,8 +34,8 @@ final class SimulatedLogs implements ReplicaStore {
     public Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, Long> endOffsets, Progress progress) {
         var failed = new LinkedHashMap<PartitionId, Exception>();
-        topics.forEach(
-                topic -> failed.putAll(openMissing(topic, topic.partitions().toList())));
+        topics.forEach(topic -> failed.putAll(openMissing(
+                topic, topic.partitions().filter(endOffsets::containsKey).toList())));
         return failed;
     }
 

@@ -4,20 +4,18 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
-import io.takhin.daemon.core.metadata.MetadataImage;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.TopicUpdates;
 import io.takhin.daemon.core.security.SecurityChange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** Changes topics, trims partitions, raises the feature level, and puts entries into the logs that make no sense. */
 final class SimulatedOperators {
@@ -73,7 +71,7 @@ final class SimulatedOperators {
     private MetadataCommand next() {
         var image = cluster.image();
         if (image.dataGroups() == 0) {
-            return new MetadataCommand.FormatCluster("Fh3kS9vQTl2bXn0w", SimulatedCluster.DATA_GROUPS);
+            return new MetadataCommand.FormatCluster("Fh3kS9vQTl2bXn0w", SimulatedCluster.DATA_GROUPS - 1);
         }
         var topics = List.copyOf(image.topics());
         if (topics.size() < 2 || (topics.size() < TOPICS_MAX && random.nextInt(3) == 0)) {
@@ -122,7 +120,7 @@ final class SimulatedOperators {
     /** Whether the data groups have what the metadata has. */
     boolean isQuiet() {
         return cluster.metadata().isPresent()
-                && Stream.of(0, 1)
+                && IntStream.range(0, SimulatedCluster.DATA_GROUPS)
                         .allMatch(group -> cluster.leader("data-" + group)
                                 .filter(leader -> missing(cluster.metadata().get(), imageOf(leader))
                                         .isEmpty())
@@ -130,23 +128,7 @@ final class SimulatedOperators {
     }
 
     private static List<DataCommand> missing(MetadataGroup.At metadata, DataGroupImage image) {
-        var commands = new ArrayList<DataCommand>();
-        MetadataImage wanted = metadata.image();
-        if (image.featureLevel() < wanted.featureLevel()) {
-            commands.add(new DataCommand.RaiseFeatureLevel(wanted.featureLevel(), null));
-        }
-        for (TopicState topic : wanted.topics()) {
-            if (topic.groups().contains(image.group()) && image.accepts(topic, metadata.index())) {
-                commands.add(new DataCommand.PlaceTopic(topic, metadata.index()));
-            }
-        }
-        for (var placed : image.topics()) {
-            var id = placed.topic().id();
-            if (placed.metadataIndex() <= metadata.index() && wanted.topic(id).isEmpty()) {
-                commands.add(new DataCommand.DropTopic(id, metadata.index()));
-            }
-        }
-        return commands;
+        return TopicUpdates.missing(metadata.image(), metadata.index(), image, null);
     }
 
     /** Deletes old records, and forgets producers that have ended. */

@@ -145,7 +145,9 @@ final class SimulatedReplica implements RaftGroupMachine.History {
                 var image = data.image();
                 node.cluster().history().image(name, index, image);
                 image.partitions()
-                        .filter(id -> !node.replicas().isOffline(id))
+                        .filter(id -> !node.replicas().isOffline(id)
+                                && !image.partition(id).released())
+                        .filter(id -> node.replicas().owns(image.group(), id))
                         .forEach(id -> checkEnd(id, image.partition(id).endOffset(), index));
             }
             default -> throw new AssertionError(machine);

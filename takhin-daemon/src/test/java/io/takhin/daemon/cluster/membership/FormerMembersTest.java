@@ -45,6 +45,7 @@ class FormerMembersTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -57,6 +57,7 @@ class NodeFormatsTest {
                     Map.of("internal", "b:4"),
                     "r",
                     null,
+                    null,
                     null),
             new ReplicaQuery.NewestCheckpoint(),
             new ReplicaQuery.Records(TOPIC, 1, 5, 6),

@@ -120,6 +120,19 @@ class PeerRegistryTest {
     }
 
     @Test
+    void admitsAMemberThatHasGivenUpADataGroup() {
+        // Given
+        judge(node2("a"));
+        registry.statusReceived(status(node2("a"), 100));
+
+        // When
+        var refusal = judge(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of("metadata", 7L), null));
+
+        // Then
+        assertEquals("", refusal);
+    }
+
+    @Test
     void refusesAnIncarnationThatTheClusterDidNotAdd() {
         // Given
         judge(node2("a"));
@@ -200,6 +213,7 @@ class PeerRegistryTest {
                 List.of(),
                 null,
                 NodeStatus.Levels.OWN,
+                null,
                 null,
                 null,
                 null,

@@ -1,0 +1,221 @@
+package io.takhin.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.Daemons;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of an operator in a new cluster of four nodes, none of which has all partitions. */
+@Tag("long")
+class DistributedClusterIT {
+
+    private static final int RECORDS = 2000;
+    private static final List<String> NUMBERS =
+            IntStream.range(0, RECORDS).mapToObj(String::valueOf).sorted().toList();
+    private static final Pattern LOST = Pattern.compile("takhin recover group (data-\\d+)");
+
+    @TempDir
+    private Path directory;
+
+    private final Daemons daemons = new Daemons();
+
+    @Test
+    void servesSavesAndRecoversAllPartitions() throws Exception {
+        try (daemons) {
+            // Given
+            var backup =
+                    Files.createDirectory(directory.resolve("backup")).toUri().toString();
+            daemons.environment(Map.of("TAKHIN_BACKUP_URL", backup, "TAKHIN_BACKUP_INTERVAL", "1s"));
+            daemons.startVoters(directory, 1, 2, 3, 4);
+            run(1, "topic", "create", "orders", "-p", "12");
+            run(1, "topic", "create", "single", "-p", "4", "-r", "1");
+            awaitDistributed(1);
+            var records = NUMBERS.stream().map(n -> n + "\t" + n + "\n").collect(Collectors.joining());
+            for (var topic : List.of("orders", "single")) {
+                assertEquals(ExitCode.OK, daemons.cli(2).in(records).run("produce", topic, "-f", "%k\\t%v\\n"));
+            }
+
+            answersAtEveryNode();
+            savesEverything(backup);
+            recoversWithoutHalfOfItsNodes();
+        }
+    }
+
+    private void answersAtEveryNode() {
+        run(3, "consume", "orders", "--group", "readers", "--from", "start", "--to", "end");
+        var sizes = new HashSet<String>();
+        for (int node = 1; node <= 4; node++) {
+            assertEquals(NUMBERS, consumed(node, "orders"));
+            assertEquals(NUMBERS, consumed(node, "single"));
+            assertTrue(run(node, "group", "lag", "readers", "-o", "json").contains("\"lag\": 0"));
+            sizes.add(run(node, "topic", "list"));
+        }
+        assertEquals(1, sizes.size(), sizes::toString);
+        followsPartitionsOfOtherNodes();
+        run(4, "cluster", "verify");
+    }
+
+    private void followsPartitionsOfOtherNodes() {
+        // Given: a reader that has read what there is
+        run(1, "topic", "create", "live", "-p", "4", "-r", "1");
+        var out = new ByteArrayOutputStream();
+        var reader = daemons.cli(1).writingTo(out);
+        produceOneEach();
+
+        var ended = CompletableFuture.supplyAsync(
+                () -> reader.run("consume", "live", "--from", "start", "-n", "8"), Thread::startVirtualThread);
+        await("the first records", () -> out.size() == 8 || ended.isDone());
+
+        // When
+        produceOneEach();
+
+        // Then
+        assertEquals(ExitCode.OK, ended.orTimeout(1, TimeUnit.MINUTES).join(), reader::err);
+        run(1, "topic", "delete", "live", "--yes");
+    }
+
+    /** Not by a command, which would replace the standard streams while the reader uses them. */
+    private void produceOneEach() {
+        Map<String, Object> settings = Map.of("bootstrap.servers", daemons.kafka(2));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (int number = 0; number < 4; number++) {
+                var _ = producer.send(new ProducerRecord<>("live", number, null, "x"));
+            }
+        }
+    }
+
+    private void savesEverything(String backup) throws IOException {
+        // When
+        var snapshot = directory.resolve("cluster.tks").toString();
+        run(2, "snapshot", "save", snapshot);
+        long savedMs = System.currentTimeMillis();
+        await("the backup", () -> {
+            var newest = Pattern.compile("\"toMs\": (\\d+)").matcher(output(1, "backup", "list", backup, "-o", "json"));
+            return newest.find() && Long.parseLong(newest.group(1)) > savedMs;
+        });
+        daemons.environment(Map.of());
+
+        // Then
+        int id = 5;
+        for (var source : List.of(List.of("snapshot", snapshot), List.of("backup", backup))) {
+            var data = directory.resolve("restored-" + id);
+            run(
+                    1,
+                    source.getFirst(),
+                    "restore",
+                    source.getLast(),
+                    "--id",
+                    "" + id,
+                    "--data-dir",
+                    data.toString(),
+                    "--raft",
+                    daemons.raft(id));
+            daemons.startRestored(id, data);
+            assertEquals(RECORDS, consumed(id, "orders").size(), source::toString);
+            assertEquals(NUMBERS, consumed(id, "orders"));
+            assertEquals(NUMBERS, consumed(id, "single"));
+            daemons.kill(id++);
+        }
+    }
+
+    private void recoversWithoutHalfOfItsNodes() throws IOException {
+        // Given
+        IntStream.rangeClosed(1, 4).forEach(daemons::kill);
+        var early = daemons.cli(1).run("recover", "rejoin", "--data-dir", data(2).toString());
+        int best = Integer.parseInt(run(1, "recover", "inspect", data(1).toString(), data(2).toString(), "-o", "name")
+                .strip());
+        int other = 3 - best;
+        var cluster = Pattern.compile("\"clusterId\" ?: ?\"([^\"]+)\"")
+                .matcher(Files.readString(data(best).resolve("node.json")));
+        assertTrue(cluster.find());
+
+        // When
+        var forced = run(
+                1, "recover", "force", "--data-dir", data(best).toString(), "--confirm-cluster=" + cluster.group(1));
+        daemons.startRestored(best, data(best));
+        run(1, "recover", "rejoin", "--data-dir", data(other).toString());
+        daemons.startNewcomer(other, data(other));
+        run(best, "add-voter", "" + other, daemons.raft(other), "--timeout", "2m");
+        var lost = LOST.matcher(output(best, "health", "-o", "json"))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+        var refused = lost.stream()
+                .filter(group ->
+                        daemons.cli(best).run("recover", "group", group, "--yes", "--timeout", "1m") != ExitCode.OK)
+                .toList();
+        refused.forEach(group -> run(best, "recover", "group", group, "--yes", "--allow-empty"));
+        run(best, "cluster", "balance");
+        awaitDistributed(best);
+
+        // Then: only the single replicas of the lost nodes are gone
+        assertEquals(ExitCode.REFUSED, early);
+        assertTrue(forced.contains("takhin recover rejoin"), forced);
+        assertEquals(2, refused.size(), () -> refused + " of " + lost);
+        assertEquals(NUMBERS, consumed(other, "orders"));
+        int left = consumed(best, "single").size();
+        assertTrue(left > RECORDS / 3 && left < 2 * RECORDS / 3, left + " records");
+        assertTrue(run(best, "group", "lag", "readers", "-o", "json").contains("\"lag\": 0"));
+        run(best, "cluster", "verify");
+    }
+
+    private Path data(int id) {
+        return directory.resolve("node-" + id);
+    }
+
+    private void awaitDistributed(int node) {
+        try {
+            await(
+                    "the distribution",
+                    () -> run(node, "cluster", "balance", "--dry-run", "-o", "name")
+                            .isEmpty());
+        } catch (AssertionError e) {
+            throw new AssertionError(output(node, "cluster", "balance", "--dry-run") + output(node, "health"), e);
+        }
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for " + what);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+        }
+    }
+
+    private List<String> consumed(int node, String topic) {
+        return run(node, "consume", topic, "--to", "end").lines().sorted().toList();
+    }
+
+    private String output(int node, String... words) {
+        var cli = daemons.cli(node);
+        cli.run(words);
+        return cli.out();
+    }
+
+    private String run(int node, String... words) {
+        var cli = daemons.cli(node);
+        assertEquals(ExitCode.OK, cli.run(words), () -> List.of(words) + ": " + cli.err() + cli.out());
+        return cli.out();
+    }
+}

@@ -1,0 +1,78 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.common.net.BandwidthLimit;
+import io.takhin.raft.apply.RaftGroupMachine;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The copies of one data group's records from other nodes: limits their bandwidth, counts them, and ends them before
+ * the node gives up its replica. Thread-safe.
+ */
+public final class ReplicaCopies {
+
+    static final String ENDED = "this node gives up its replica";
+
+    private final BandwidthLimit limit;
+    private final AtomicInteger running = new AtomicInteger();
+    private final LongAdder bytes = new LongAdder();
+    private volatile boolean ended;
+
+    ReplicaCopies(BandwidthLimit limit) {
+        this.limit = limit;
+    }
+
+    /** Work that copies records. */
+    interface Work<E extends Exception> {
+        void run() throws E;
+    }
+
+    /** Runs work that copies, unless {@link #end} was called; returns whether it did. */
+    <E extends Exception> boolean run(Work<E> work) throws E {
+        running.incrementAndGet();
+        try {
+            if (ended) {
+                return false;
+            }
+            work.run();
+            return true;
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    /** A peer whose answers are counted and arrive within the limit. */
+    RaftGroupMachine.Source from(RaftGroupMachine.Source peer) {
+        return question -> {
+            if (ended) {
+                throw new IOException(ENDED);
+            }
+            var answer = peer.ask(question);
+            bytes.add(answer.length);
+            try {
+                limit.await(answer.length);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", e);
+            }
+            return answer;
+        };
+    }
+
+    /** The bytes received since the replica was opened. */
+    public long bytes() {
+        return bytes.sum();
+    }
+
+    /** Makes present and later copies fail; returns whether none is running any more. */
+    public boolean end() {
+        ended = true;
+        return running.get() == 0;
+    }
+
+    /** Whether {@link #end} was called. */
+    public boolean hasEnded() {
+        return ended;
+    }
+}

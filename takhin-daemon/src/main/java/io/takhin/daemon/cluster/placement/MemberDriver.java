@@ -1,0 +1,130 @@
+package io.takhin.daemon.cluster.placement;
+
+import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.MemberMonitor;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.Membership;
+import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.core.placement.MemberSteps;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the members of the data groups that this node leads to those of their placement, one node at a time: missing
+ * nodes join first, and the others leave when all new ones have the records. It keeps no state: a new leader continues
+ * from the group's own configuration, and another placement cancels a move. One thread at a time calls {@link #run}.
+ */
+public final class MemberDriver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberDriver.class);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final RaftGroups groups;
+    private final MemberMonitor monitor;
+    private final Map<Integer, Membership> delayed = new HashMap<>();
+
+    /** Drives the groups of a node. */
+    public MemberDriver(RaftGroups groups, MemberMonitor monitor) {
+        this.groups = groups;
+        this.monitor = monitor;
+    }
+
+    /** Takes the next step for each group. Blocks for a few seconds per group at most. */
+    public void run() {
+        for (var placement : groups.image().control().placed()) {
+            groups.data(placement.group()).filter(DataGroupMember::leads).ifPresent(group -> drive(group, placement));
+        }
+    }
+
+    private void drive(DataGroupMember group, GroupPlacement placement) {
+        var current = group.membership();
+        var goal = next(group, current, placement);
+        var self = group.leaderMember();
+        if (goal.equals(current) || self.isEmpty()) {
+            return;
+        }
+        try {
+            if (goal.votes(group.nodeId())) {
+                group.changeMembers(self.get(), current, goal);
+                delayed.remove(placement.group());
+                LOG.atInfo()
+                        .addKeyValue("group", group.name())
+                        .addKeyValue("voters", ids(goal))
+                        .log("A data group has new members");
+            } else {
+                group.transferLeadership(self.get(), successor(placement), TRANSFER_TIMEOUT);
+            }
+        } catch (IOException e) {
+            if (!goal.equals(delayed.put(placement.group(), goal))) {
+                LOG.atInfo()
+                        .addKeyValue("group", group.name())
+                        .addKeyValue("voters", ids(goal))
+                        .addKeyValue("reason", e.getMessage())
+                        .log("A data group does not have its new members yet");
+            }
+        }
+    }
+
+    private static List<Integer> ids(Membership members) {
+        return members.voters().stream().map(NodeAddress::id).toList();
+    }
+
+    /** The next membership, which differs by one node or by addresses; the present one if nothing can change now. */
+    private Membership next(DataGroupMember group, Membership current, GroupPlacement placement) {
+        var members = groups.metadata().membership();
+        var known = new Membership(
+                current.voters().stream()
+                        .map(voter -> members.member(voter.id()).orElse(voter))
+                        .toList(),
+                List.of());
+        if (!known.equals(current)) {
+            return known;
+        }
+        var next = MemberSteps.next(
+                ids(current),
+                placement,
+                id -> members.member(id).isPresent() && isReady(id, placement),
+                id -> isComplete(id, group),
+                // Unreachable nodes first; the leader last, so that it does not have to be replaced twice.
+                Comparator.comparing(monitor::alive).thenComparing(id -> id == group.nodeId()));
+        return new Membership(
+                next.stream()
+                        .map(id ->
+                                current.member(id).or(() -> members.member(id)).orElseThrow())
+                        .toList(),
+                List.of());
+    }
+
+    /** Whether a node has opened an empty replica for this placement. */
+    private boolean isReady(int id, GroupPlacement placement) {
+        return monitor.alive(id)
+                && monitor.status(id)
+                        .filter(status -> status.has(RaftGroupIds.dataName(placement.group()), placement.version()))
+                        .isPresent();
+    }
+
+    /** Whether a member has applied its own admission, and lacks no records. */
+    private boolean isComplete(int id, DataGroupMember group) {
+        return id == group.nodeId()
+                ? group.machine().isComplete()
+                : monitor.alive(id)
+                        && monitor.status(id)
+                                .filter(status -> status.hasAll(group.name(), group.membershipIndex()))
+                                .isPresent();
+    }
+
+    private int successor(GroupPlacement placement) throws IOException {
+        return placement.ordered(placement.nodes()).stream()
+                .filter(monitor::canLead)
+                .findFirst()
+                .orElseThrow(() -> new IOException("no other member can lead"));
+    }
+}

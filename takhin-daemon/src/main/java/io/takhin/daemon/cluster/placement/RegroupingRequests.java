@@ -1,0 +1,111 @@
+package io.takhin.daemon.cluster.placement;
+
+import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.apply.ReplicaQuery.Checkpointed;
+import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.raft.RaftMember;
+import io.takhin.raft.checkpoint.Checkpoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Sends the requests of a {@link Regrouper} to the nodes of data groups. Blocks the caller. */
+record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftGroupIds ids, Peers peers)
+        implements Regrouper.DataGroups {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /** How long a majority waits for the other members, which would have to copy the records that they lack. */
+    private static final Duration GRACE = Duration.ofMillis(300);
+
+    @Override
+    public CommandReply command(int group, DataCommand command) throws IOException {
+        return switch (get(locations.client(group).command(DataGroup.toBytes(command), TIMEOUT))) {
+            case Outcome.Done<CommandReply>(var reply) -> reply;
+            case Outcome.Rejected<CommandReply>(var rejection) -> throw new IOException(rejection.message());
+            case Outcome.Unknown<CommandReply>(var message) -> throw new IOException(message);
+        };
+    }
+
+    @Override
+    public void awaitCheckpoint(int group, long index) throws IOException {
+        var members = locations.of(group).members();
+        var missing = new AtomicInteger(members.size() / 2 + 1);
+        var majority = new CompletableFuture<Void>();
+        var all = CompletableFuture.allOf(groups.metadata().members().stream()
+                .filter(member -> members.contains(member.id()))
+                .map(member -> checkpoint(group, member, index).thenRun(() -> {
+                    if (missing.decrementAndGet() == 0) {
+                        majority.complete(null);
+                    }
+                }))
+                .toArray(CompletableFuture[]::new));
+        get(CompletableFuture.anyOf(majority, all));
+        if (!majority.isDone()) {
+            throw new IOException("most members of data group " + group + " are unknown");
+        }
+        get(all.exceptionally(_ -> null).completeOnTimeout(null, GRACE.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    @Override
+    public DataGroupImage remainder(int group, int node) throws IOException {
+        var survivor = groups.metadata().members().stream()
+                .filter(member -> member.id() == node)
+                .findFirst()
+                .orElseThrow(() -> new IOException("node " + node + " is not a member any more"));
+        get(peers.ask(ids.data(group), survivor, new ReplicaQuery.InspectLog(true)));
+        get(checkpoint(group, survivor, -1));
+        return DataGroup.imageOf(
+                Checkpoint.read(get(peers.ask(ids.data(group), survivor, new ReplicaQuery.NewestCheckpoint())))
+                        .body());
+    }
+
+    /** Completes when a member's checkpoint includes an entry, or with -1 what the member has applied. */
+    private CompletableFuture<Void> checkpoint(int group, RaftMember member, long index) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        // Asking for an index that is not there yet starts a checkpoint.
+        return ask(group, member, index < 0 ? Long.MAX_VALUE : index, Duration.ZERO)
+                .thenCompose(first -> reached(group, member, first, index < 0 ? first.applied() : index, deadline));
+    }
+
+    private CompletableFuture<Void> reached(int group, RaftMember member, Checkpointed now, long index, long deadline) {
+        if (now.index() >= index) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return System.nanoTime() - deadline > 0
+                ? CompletableFuture.failedFuture(
+                        new IOException("node " + member.id() + " has not written its checkpoint: " + now.problem()))
+                : ask(group, member, index, POLL).thenCompose(next -> reached(group, member, next, index, deadline));
+    }
+
+    private CompletableFuture<Checkpointed> ask(int group, RaftMember member, long index, Duration delay) {
+        return peers.askLater(ids.data(group), member, new ReplicaQuery.TakeCheckpoint(index), delay)
+                .thenApply(answer -> RecordJson.read(answer, Checkpointed.class, RecordJson.Unknown.IGNORE));
+    }
+
+    /** Waits for an answer of another node. */
+    static <T> T get(CompletableFuture<T> answer) throws IOException {
+        try {
+            return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("no answer: " + e.getMessage(), e);
+        }
+    }
+}

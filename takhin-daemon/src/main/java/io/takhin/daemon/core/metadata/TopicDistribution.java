@@ -1,0 +1,75 @@
+package io.takhin.daemon.core.metadata;
+
+import io.takhin.common.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Distributes the partitions of topics over data groups, and counts them. Pure. */
+public final class TopicDistribution {
+
+    private TopicDistribution() {}
+
+    /**
+     * The data groups for the partitions of a new topic. In a cluster with placements, only groups that have as many
+     * replicas as the topic are used; if there are none, those that have more, or else those that have most.
+     */
+    static List<Integer> groups(MetadataImage image, TopicId id, int replicationFactor, int partitions) {
+        return inTurn(candidates(image, replicationFactor), id, 0, partitions);
+    }
+
+    /** The data groups for added partitions, which get as many replicas as the topic's first partition has now. */
+    static List<Integer> moreGroups(MetadataImage image, TopicState topic, int total) {
+        int replicas = image.control()
+                .placed(topic.groups().getFirst())
+                .filter(first -> !first.isGivenUp())
+                .map(GroupPlacement::replicas)
+                .orElse(Math.max(topic.replicationFactor(), PlacementMachine.REPLICAS));
+        return inTurn(candidates(image, replicas), topic.id(), topic.partitionCount(), total);
+    }
+
+    /** The first group depends on the topic, so that small topics are distributed as well. */
+    static List<Integer> inTurn(List<Integer> groups, TopicId id, int from, int toExclusive) {
+        int start = (int) Long.remainderUnsigned(id.leastSignificantBits(), groups.size());
+        return IntStream.range(from, toExclusive)
+                .map(partition -> (int) (((long) start + partition) % groups.size()))
+                .mapToObj(groups::get)
+                .toList();
+    }
+
+    private static List<Integer> candidates(MetadataImage image, int replicationFactor) {
+        var byReplicas = new TreeMap<Integer, List<Integer>>();
+        for (var placement : image.control().placed()) {
+            byReplicas
+                    .computeIfAbsent(placement.replicas(), _ -> new ArrayList<>())
+                    .add(placement.group());
+        }
+        return byReplicas.isEmpty()
+                ? IntStream.range(0, image.dataGroups()).boxed().toList()
+                : Objects.requireNonNullElse(byReplicas.ceilingEntry(replicationFactor), byReplicas.lastEntry())
+                        .getValue();
+    }
+
+    /** The number of partitions of each data group, by its number. */
+    public static int[] partitionsByGroup(MetadataImage image) {
+        var partitions = new int[image.dataGroups()];
+        image.topics().forEach(topic -> topic.groups().forEach(group -> partitions[group]++));
+        return partitions;
+    }
+
+    /** The number of partitions that each node has replicas of; empty if every voter has all. */
+    public static Map<Integer, Integer> partitionsByNode(MetadataImage image) {
+        var placed = image.control().placed();
+        var byNode = new HashMap<Integer, Integer>();
+        if (!placed.isEmpty()) {
+            var byGroup = partitionsByGroup(image);
+            placed.forEach(placement ->
+                    placement.nodes().forEach(node -> byNode.merge(node, byGroup[placement.group()], Integer::sum)));
+        }
+        return byNode;
+    }
+}

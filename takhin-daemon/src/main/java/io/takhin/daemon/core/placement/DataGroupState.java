@@ -1,0 +1,25 @@
+package io.takhin.daemon.core.placement;
+
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import java.util.List;
+
+/**
+ * A data group as the {@link PlacementPlanner} sees it, which may be some moments ago.
+ *
+ * @param hasLeader whether a reachable node leads it
+ * @param term its term, -1 if unknown
+ * @param members the ids of its voters, sorted
+ * @param sizeBytes the size of the records of its partitions
+ */
+public record DataGroupState(boolean hasLeader, int term, List<Integer> members, long sizeBytes) {
+
+    /** Copies the list. */
+    public DataGroupState {
+        members = List.copyOf(members);
+    }
+
+    /** Whether it works with the members of a placement. */
+    public boolean isSettled(GroupPlacement placement) {
+        return hasLeader && members.equals(placement.nodes());
+    }
+}

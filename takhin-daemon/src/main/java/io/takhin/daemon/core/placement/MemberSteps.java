@@ -1,0 +1,48 @@
+package io.takhin.daemon.core.placement;
+
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/** The steps in which the members of a data group become those of its placement. Pure. */
+public final class MemberSteps {
+
+    private MemberSteps() {}
+
+    /**
+     * The next members, which differ by one node; the present ones if nothing can change now. Missing nodes join first,
+     * and the others leave only when all nodes of the placement have the records.
+     *
+     * @param ready whether a node has opened an empty replica for this version of the placement
+     * @param complete whether a member has applied its own admission, and lacks no records
+     * @param leavesFirst orders the members that leave
+     */
+    public static List<Integer> next(
+            List<Integer> members,
+            GroupPlacement placement,
+            IntPredicate ready,
+            IntPredicate complete,
+            Comparator<Integer> leavesFirst) {
+        var adding = placement.adding(members);
+        var next = new ArrayList<>(members);
+        if (!adding.isEmpty()) {
+            adding.stream().filter(ready::test).findFirst().ifPresent(next::add);
+        } else if (!placement.isGivenUp() && placement.nodes().stream().allMatch(complete::test)) {
+            placement.removing(members).stream().min(leavesFirst).ifPresent(next::remove);
+        }
+        return next;
+    }
+
+    /**
+     * Whether a replica is not needed any more: its group has committed a configuration without it, which is newer than
+     * any that admits it.
+     *
+     * @param own the newest configuration in the replica's log
+     * @param committed a committed configuration that a leader has reported
+     */
+    public static boolean isExcluded(int node, Voters own, Voters committed) {
+        return !committed.nodes().contains(node) && (!own.nodes().contains(node) || committed.index() > own.index());
+    }
+}

@@ -1,0 +1,338 @@
+package io.takhin.daemon.core.placement;
+
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.ClusterPlacement;
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.PlacementMachine;
+import io.takhin.daemon.core.metadata.Regrouping;
+import io.takhin.daemon.core.metadata.TopicDistribution;
+import io.takhin.daemon.core.placement.PlacementNode.State;
+import io.takhin.daemon.core.placement.Placer.Scope;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans the data groups of a cluster that has grown beyond three voters: replaces nodes that are lost or being emptied,
+ * adds groups for new nodes, and balances the rest, a few moves at a time. Pure; an instance is the view of one moment.
+ * The {@link PlacementMachine} refuses what was planned from an outdated one.
+ */
+public final class PlacementPlanner {
+
+    /** Maximum number of groups that are copied at the same time. */
+    private static final int COPIES_MAX = 2;
+
+    /** How far the first term of a new group is ahead of the others, see {@link GroupSeed}. */
+    private static final int TERMS_AHEAD = 10_000;
+
+    private final MetadataImage image;
+    private final ClusterPlacement placement;
+    private final List<GroupPlacement> placed;
+    private final Map<Integer, PlacementNode> nodes = new TreeMap<>();
+    private final List<DataGroupState> states;
+
+    /**
+     * Plans for a cluster.
+     *
+     * @param voters all voters
+     * @param states returns the state of a data group by its number
+     */
+    public PlacementPlanner(MetadataImage image, List<PlacementNode> voters, IntFunction<DataGroupState> states) {
+        this.image = image;
+        this.placement = image.control().placement();
+        this.placed = image.control().placed();
+        voters.forEach(node -> nodes.put(node.id(), node));
+        this.states =
+                IntStream.range(0, placement.groups().size()).mapToObj(states).toList();
+    }
+
+    /** The moves that begin now. At most one node copies a group, and a node copies one at a time. */
+    public List<PlacementMove> nextMoves() {
+        if (image.control().change() != null) {
+            return List.of();
+        }
+        var running = placed.stream().filter(this::isProgressing).toList();
+        var busy = new HashSet<Integer>();
+        running.forEach(group -> busy.addAll(group.adding(state(group).members())));
+        int free = COPIES_MAX - running.size();
+        // A group that is split before it moves needs half of the copies.
+        boolean balances = balances() && !isSplitting() && incomplete().isEmpty();
+        var moves = new ArrayList<PlacementMove>();
+        for (var move : placer().plan(group -> scope(group, balances))) {
+            var adding = move.after().adding(state(move.before()).members());
+            if (adding.isEmpty()) {
+                moves.add(move);
+            } else if (free > 0 && Collections.disjoint(busy, adding)) {
+                moves.add(move);
+                busy.addAll(adding);
+                free--;
+            }
+        }
+        return moves;
+    }
+
+    /** A move that waits for an unreachable node does not hold up others. */
+    private boolean isProgressing(GroupPlacement group) {
+        return state(group).hasLeader() && !state(group).isSettled(group) && isReachable(group);
+    }
+
+    private boolean isReachable(GroupPlacement group) {
+        return group.nodes().stream()
+                .map(nodes::get)
+                .allMatch(node -> node != null && node.state() != State.UNREACHABLE && node.state() != State.LOST);
+    }
+
+    /** A group without a leader can't move, and its placement must continue to name the nodes that have it. */
+    private Optional<Scope> scope(GroupPlacement group, boolean balances) {
+        if (!state(group).hasLeader() || placement.isSplitting(group.group())) {
+            return Optional.empty();
+        }
+        return Optional.of(scope(balances && state(group).isSettled(group) && isReachable(group)));
+    }
+
+    private Scope scope(boolean balances) {
+        return balances ? Scope.BALANCE : placement.balancing() ? Scope.REPAIR : Scope.EMPTYING;
+    }
+
+    private boolean balances() {
+        return placement.balancing() && !placement.isReassigned();
+    }
+
+    private boolean isSplitting() {
+        return placed.stream().anyMatch(group -> group.parent() != null);
+    }
+
+    /** The next change of the number of groups, or of the groups of partitions; empty if none is possible now. */
+    public Optional<MetadataCommand> nextSplit() {
+        if (image.control().change() != null || placement.regrouping() != null) {
+            return Optional.empty();
+        }
+        if (placed.isEmpty()) {
+            return placement.balancing() && nodes.size() > PlacementMachine.REPLICAS
+                    ? Optional.of(new MetadataCommand.Balance(true, List.copyOf(nodes.keySet())))
+                    : Optional.empty();
+        }
+        if (isSplitting()) {
+            return placed.stream().flatMap(group -> continued(group).stream()).findFirst();
+        }
+        return incomplete().filter(_ -> balances()).flatMap(this::grown);
+    }
+
+    /** The next step of a group that takes partitions from another one. */
+    private Optional<MetadataCommand> continued(GroupPlacement child) {
+        if (child.parent() == null || !state(child).hasLeader()) {
+            return Optional.empty();
+        }
+        var parent = placement.groups().get(child.parent());
+        if (!parent.isGivenUp() && !state(parent).hasLeader()) {
+            return Optional.empty();
+        }
+        var next = Regrouping.next(image, parent.group(), child.group(), parent.isGivenUp());
+        boolean epochsIncrease =
+                parent.isGivenUp() || state(child).term() > state(parent).term();
+        return Optional.of(
+                next.partitions().isEmpty() || !epochsIncrease
+                        ? new MetadataCommand.PlaceGroups(List.of(child.complete()))
+                        : new MetadataCommand.StartRegrouping(next));
+    }
+
+    /**
+     * A number of replicas that has too few groups. A cluster has one of each that is in use for each voter, so that
+     * each can lead one.
+     */
+    private Optional<Integer> incomplete() {
+        return incomplete(placed, () -> TopicDistribution.partitionsByGroup(image));
+    }
+
+    private Optional<Integer> incomplete(List<GroupPlacement> groups, Supplier<int[]> partitions) {
+        return groups.stream()
+                .map(GroupPlacement::replicas)
+                .distinct()
+                .filter(replicas -> missing(groups, replicas) > 0 && replicas <= reachable())
+                .filter(replicas -> replicas == PlacementMachine.REPLICAS
+                        || largest(groups, replicas, partitions.get(), _ -> 0, 1)
+                                .isPresent())
+                .findFirst();
+    }
+
+    private int missing(List<GroupPlacement> groups, int replicas) {
+        int has = (int)
+                groups.stream().filter(group -> group.replicas() == replicas).count();
+        return Math.min(nodes.size() - has, PlacementMachine.GROUPS_MAX - nextNumber(groups));
+    }
+
+    private int nextNumber(List<GroupPlacement> groups) {
+        return image.dataGroups() + groups.size() - placed.size();
+    }
+
+    /** The number of nodes that can get a new group. */
+    private int reachable() {
+        return placer().choose(nodes.size()).size();
+    }
+
+    /** The group with the most records among those with at least some partitions. */
+    private static Optional<GroupPlacement> largest(
+            List<GroupPlacement> groups, int replicas, int[] partitions, IntToLongFunction bytes, int partitionsMin) {
+        return groups.stream()
+                .filter(group -> group.replicas() == replicas && partitions[group.group()] >= partitionsMin)
+                .max(Comparator.comparingLong(
+                                (GroupPlacement group) -> bytes.applyAsLong(group.group()) / Placer.GROUP_BYTES)
+                        .thenComparingInt(group -> partitions[group.group()]));
+    }
+
+    /** A new group gets half of the partitions of the largest one. If none can be divided, empty ones are added. */
+    private Optional<MetadataCommand> grown(int replicas) {
+        var parent = largest(placed, replicas, TopicDistribution.partitionsByGroup(image), this::sizeBytes, 2);
+        if (parent.isEmpty()) {
+            return Optional.of(new MetadataCommand.PlaceGroups(emptyGroups(placed, replicas)));
+        }
+        return parent.filter(group -> state(group).isSettled(group) && isReachable(group))
+                .map(group -> new MetadataCommand.PlaceGroups(
+                        List.of(added(image.dataGroups(), group.nodes(), replicas, group.group()))));
+    }
+
+    private List<GroupPlacement> emptyGroups(List<GroupPlacement> groups, int replicas) {
+        var placer = new Placer(nodes.values(), groups, this::sizeBytes);
+        var added = new ArrayList<GroupPlacement>();
+        for (int n = 0; n < missing(groups, replicas); n++) {
+            added.add(added(nextNumber(groups) + n, placer.choose(replicas), replicas, null));
+            placer.put(added.getLast());
+        }
+        return added;
+    }
+
+    /**
+     * The groups to add before a topic with this number of replicas is created; none if there are such groups, or if
+     * every voter has all groups.
+     */
+    public Outcome<List<GroupPlacement>> groupsFor(int replicas) {
+        if (placed.isEmpty() || placed.stream().anyMatch(group -> group.replicas() == replicas)) {
+            return Outcome.done(List.of());
+        }
+        if (replicas > reachable() || missing(placed, replicas) < 1) {
+            return Outcome.reject(
+                    Rejection.Reason.INVALID_REPLICATION_FACTOR,
+                    replicas > reachable()
+                            ? "only " + reachable() + " nodes can get a replica now, not " + replicas
+                            : "the cluster has no data group with " + replicas
+                                    + " replicas, and can't have more groups");
+        }
+        return Outcome.done(emptyGroups(placed, replicas));
+    }
+
+    /**
+     * The group that replaces one that has lost its majority.
+     *
+     * @param survivor the node whose records it continues with; empty for none
+     * @return empty if there is no survivor and no node can get the group
+     */
+    public Optional<GroupPlacement> replacement(GroupPlacement lost, Optional<Integer> survivor) {
+        return Optional.of(survivor.map(List::of).orElseGet(() -> placer().choose(lost.replicas())))
+                .filter(chosen -> !chosen.isEmpty())
+                .map(chosen -> added(image.dataGroups(), chosen, lost.replicas(), lost.group()));
+    }
+
+    /** Each group whose term is unknown may be that far ahead of the known ones itself. */
+    private GroupPlacement added(int number, List<Integer> ids, int replicas, @Nullable Integer parent) {
+        long known = states.stream().mapToInt(DataGroupState::term).max().orElse(0);
+        long unknown = states.stream().filter(state -> state.term() < 0).count();
+        var voters = nodes.values().stream()
+                .filter(node -> ids.contains(node.id()))
+                .map(PlacementNode::address)
+                .toList();
+        return GroupPlacement.first(
+                number, ids, replicas, new GroupSeed(voters, known + TERMS_AHEAD * (unknown + 1)), parent);
+    }
+
+    /** The moves that have begun. */
+    public List<PlacementMove> runningMoves() {
+        return placed.stream()
+                .flatMap(group -> {
+                    var members = state(group).members();
+                    if (group.parent() != null) {
+                        return Stream.of(addition(group));
+                    }
+                    return members.equals(group.nodes())
+                            ? Stream.empty()
+                            : Stream.of(new PlacementMove(
+                                    group.on(members), group.nodes(), sizeBytes(group.group()), "in progress"));
+                })
+                .toList();
+    }
+
+    /** All that follows the moves that have begun, if nothing else changes. A split is expected to halve a group. */
+    public List<PlacementMove> laterMoves() {
+        var groups = new ArrayList<>(placed);
+        var partitions = Arrays.copyOf(TopicDistribution.partitionsByGroup(image), PlacementMachine.GROUPS_MAX);
+        var bytes = new long[partitions.length];
+        placed.forEach(group -> bytes[group.group()] = sizeBytes(group.group()));
+        var moves = new ArrayList<PlacementMove>();
+        for (var next = incomplete(groups, () -> partitions);
+                next.isPresent() && balances();
+                next = incomplete(groups, () -> partitions)) {
+            int replicas = next.get();
+            var parent = largest(groups, replicas, partitions, number -> bytes[number], 2);
+            var added = parent.map(group -> List.of(added(nextNumber(groups), group.nodes(), replicas, group.group())))
+                    .orElseGet(() -> emptyGroups(groups, replicas));
+            parent.map(GroupPlacement::group).ifPresent(from -> {
+                int to = added.getFirst().group();
+                partitions[to] = partitions[from] / 2;
+                partitions[from] -= partitions[to];
+                bytes[to] = bytes[from] / 2;
+                bytes[from] -= bytes[to];
+            });
+            groups.addAll(added);
+            added.forEach(group -> moves.add(addition(group)));
+        }
+        moves.addAll(new Placer(nodes.values(), groups, number -> bytes[number])
+                .plan(group -> Optional.of(scope(balances()))
+                        .filter(_ ->
+                                group.group() >= states.size() || state(group).hasLeader())));
+        return moves;
+    }
+
+    /** How long the copies of some moves take at least, in ms, if each node copies this many bytes per second. */
+    public static long copyMs(List<PlacementMove> moves, long bytesPerSecond) {
+        var byNode = new HashMap<Integer, Long>();
+        moves.forEach(move -> move.adding().forEach(node -> byNode.merge(node, move.sizeBytes(), Long::sum)));
+        var bytes = byNode.values().stream().mapToLong(Long::longValue).summaryStatistics();
+        return (long) Math.ceil(1000.0 * Math.max(bytes.getMax(), bytes.getSum() / COPIES_MAX) / bytesPerSecond);
+    }
+
+    private static PlacementMove addition(GroupPlacement group) {
+        return new PlacementMove(
+                group.on(List.of()),
+                group.nodes(),
+                0,
+                group.parent() == null ? "added for another node" : "takes over partitions of data-" + group.parent());
+    }
+
+    private Placer placer() {
+        return new Placer(nodes.values(), placed, this::sizeBytes);
+    }
+
+    private DataGroupState state(GroupPlacement group) {
+        return states.get(group.group());
+    }
+
+    private long sizeBytes(int group) {
+        return group < states.size() ? states.get(group).sizeBytes() : 0;
+    }
+}

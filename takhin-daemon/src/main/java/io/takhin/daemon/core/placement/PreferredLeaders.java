@@ -1,0 +1,80 @@
+package io.takhin.daemon.core.placement;
+
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the node that should lead each data group: the first one of its reassignment, and otherwise so that each node
+ * leads about equally many. That is a bipartite matching, found by augmenting paths. Depends only on the metadata, so
+ * that all nodes agree.
+ */
+public final class PreferredLeaders {
+
+    private final Collection<Integer> drained;
+    private final Map<Integer, List<GroupPlacement>> led = new HashMap<>();
+
+    private PreferredLeaders(Collection<Integer> drained) {
+        this.drained = drained;
+    }
+
+    /** The id of the leader by the number of each group, except for groups whose nodes are all drained. */
+    public static Map<Integer, Integer> of(Collection<GroupPlacement> groups, Collection<Integer> drained) {
+        var leaders = new HashMap<Integer, Integer>();
+        // Each number of replicas by itself, because a topic uses only groups of one.
+        for (var equal : groups.stream()
+                .collect(Collectors.groupingBy(GroupPlacement::replicas))
+                .values()) {
+            var matching = new PreferredLeaders(drained);
+            equal.forEach(matching::add);
+            matching.led.forEach((node, own) -> own.forEach(group -> leaders.put(group.group(), node)));
+        }
+        return leaders;
+    }
+
+    private void add(GroupPlacement group) {
+        int limit = 1;
+        while (!candidates(group).isEmpty() && !lead(group, limit, new HashSet<>())) {
+            limit++;
+        }
+    }
+
+    /** Finds a leader with at most {@code limit} groups, if necessary by finding another one for a group of it. */
+    private boolean lead(GroupPlacement group, int limit, Set<Integer> tried) {
+        for (int node : candidates(group)) {
+            var own = led(node);
+            if (tried.add(node) && (own.size() < limit || (own.size() == limit && makeRoom(own, limit, tried)))) {
+                return own.add(group);
+            }
+        }
+        return false;
+    }
+
+    private boolean makeRoom(List<GroupPlacement> own, int limit, Set<Integer> tried) {
+        for (var other : own) {
+            if (lead(other, limit, tried)) {
+                return own.remove(other);
+            }
+        }
+        return false;
+    }
+
+    private List<Integer> candidates(GroupPlacement group) {
+        return group.ordered(group.nodes()).stream()
+                .filter(node -> !drained.contains(node))
+                .limit(group.reassignment() == null ? Long.MAX_VALUE : 1)
+                .sorted(Comparator.comparingInt(node -> led(node).size()))
+                .toList();
+    }
+
+    private List<GroupPlacement> led(int node) {
+        return led.computeIfAbsent(node, _ -> new ArrayList<>());
+    }
+}

@@ -1,0 +1,42 @@
+package io.takhin.daemon.core.replica;
+
+import io.takhin.daemon.core.metadata.MetadataImage;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The commands that give a data group the topics of the metadata. Pure. */
+public final class TopicUpdates {
+
+    private TopicUpdates() {}
+
+    /**
+     * What a group lacks of the metadata at an index, or has beyond it.
+     *
+     * @param release a release that supports the metadata's feature level, null if unknown
+     */
+    public static List<DataCommand> missing(
+            MetadataImage metadata, long metadataIndex, DataGroupImage group, @Nullable String release) {
+        var commands = new ArrayList<DataCommand>();
+        if (group.featureLevel() < metadata.featureLevel()) {
+            commands.add(new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), release));
+        }
+        var regrouping = metadata.control().placement().regrouping();
+        for (var topic : metadata.topics()) {
+            // A group that has released all partitions of a topic forgets them, too.
+            boolean concerned =
+                    group.topic(topic.id()).isPresent() || topic.groups().contains(group.group());
+            // The next group must not lose the partitions that it has adopted.
+            if (concerned && (regrouping == null || !regrouping.has(topic)) && group.accepts(topic, metadataIndex)) {
+                commands.add(new DataCommand.PlaceTopic(topic, metadataIndex));
+            }
+        }
+        for (var placed : group.topics()) {
+            var id = placed.topic().id();
+            if (placed.metadataIndex() <= metadataIndex && metadata.topic(id).isEmpty()) {
+                commands.add(new DataCommand.DropTopic(id, metadataIndex));
+            }
+        }
+        return commands;
+    }
+}

@@ -1,0 +1,199 @@
+package io.takhin.daemon.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.ClusterBalance;
+import io.takhin.common.admin.topic.TopicDescribe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Kafka's tool and admin client move replicas in a new cluster of four nodes (KIP-455). */
+@Tag("long")
+class ReassignmentIT {
+
+    private static final String TOOL = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
+    private static final String TOPIC = NumberedClients.TOPIC;
+    private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);
+    private static final List<Integer> NODES = List.of(1, 2, 3, 4);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void movesAPartitionWithItsDataGroupUnderLoad() throws Exception {
+        try (var cluster = new ClusterProcesses(directory, 4)) {
+            // Given
+            cluster.set("TAKHIN_RAFT_DATA_GROUPS", "4");
+            cluster.startVoters(1, 2, 3, 4);
+            try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.kafka(1)))) {
+                get(admin.createTopics(List.of(new NewTopic(TOPIC, 8, (short) 3)))
+                        .all());
+                cluster.await(
+                        "three replicas",
+                        () -> cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false))
+                                .moves()
+                                .isEmpty());
+                try (var clients = new NumberedClients(cluster.kafka(1))) {
+                    clients.awaitProgress();
+                    moves(cluster, admin);
+                    clients.awaitProgress();
+                    refusesWithAReason(admin);
+                    cancels(cluster, admin);
+                    assertEquals(clients.sent(), clients.read());
+                }
+            }
+        }
+    }
+
+    private void moves(ClusterProcesses cluster, Admin admin) throws Exception {
+        // Given
+        var before = replicas(admin, 0);
+        var wanted = List.of(other(before), before.get(2), before.get(1));
+        var plan = Files.writeString(
+                directory.resolve("plan.json"),
+                "{\"version\":1,\"partitions\":[{\"topic\":\"" + TOPIC + "\",\"partition\":0,\"replicas\":" + wanted
+                        + "}]}");
+
+        // When
+        var executed = tool(cluster, plan, "--execute", "--throttle", "50000000");
+        cluster.await(
+                "the end of the move",
+                () -> get(admin.listPartitionReassignments().reassignments()).isEmpty()
+                        && partition(admin, 0).leader() != null
+                        && partition(admin, 0).leader().id() == wanted.getFirst());
+        var verified = tool(cluster, plan, "--verify");
+
+        // Then
+        assertTrue(executed.contains("Successfully started partition reassignment for numbers-0"), executed);
+        assertTrue(verified.contains("Reassignment of partition numbers-0 is completed"), verified);
+        assertEquals(wanted, replicas(admin, 4), "another partition of the data group");
+        var directories = get(admin.describeLogDirs(NODES).allDescriptions());
+        assertEquals(
+                Set.copyOf(wanted),
+                NODES.stream()
+                        .filter(node -> directories.get(node).values().stream()
+                                .anyMatch(each -> each.replicaInfos().containsKey(FIRST)))
+                        .collect(Collectors.toSet()));
+    }
+
+    private static void refusesWithAReason(Admin admin) {
+        // Given
+        var now = replicas(admin, 0);
+        var sibling = new TopicPartition(TOPIC, 4);
+
+        // When
+        var fewer = alter(admin, Map.of(FIRST, now.subList(0, 2))).get(FIRST);
+        var unknown = alter(admin, Map.of(FIRST, List.of(1, 2, 9))).get(FIRST);
+        var apart = alter(admin, Map.of(FIRST, now, sibling, now.reversed())).get(sibling);
+
+        // Then
+        assertTrue(failure(fewer).contains("needs 3 different nodes"), failure(fewer));
+        assertTrue(failure(unknown).contains("expected different nodes of [1, 2, 3, 4]"), failure(unknown));
+        assertTrue(failure(apart).contains("in one data group with numbers-0"), failure(apart));
+        assertEquals(now, replicas(admin, 0));
+    }
+
+    /** A move to a node that is down stays in progress. */
+    private static void cancels(ClusterProcesses cluster, Admin admin) throws Exception {
+        // Given
+        var before = replicas(admin, 0);
+        int down = other(before);
+        int asked = before.getFirst();
+        cluster.terminate(down);
+        try (var remaining = Admin.create(Map.of("bootstrap.servers", cluster.kafka(asked)))) {
+            get(alter(remaining, Map.of(FIRST, List.of(down, before.get(1), before.get(2))))
+                    .get(FIRST));
+            cluster.await(
+                    "the move is listed",
+                    () -> !get(remaining.listPartitionReassignments().reassignments())
+                            .isEmpty());
+            var listed =
+                    get(remaining.listPartitionReassignments().reassignments()).get(FIRST);
+            var described = cluster.call(asked, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(TOPIC));
+
+            // When
+            get(remaining
+                    .alterPartitionReassignments(Map.of(FIRST, Optional.empty()))
+                    .all());
+
+            // Then
+            assertEquals(List.of(down), listed.addingReplicas());
+            assertEquals(List.of(asked), listed.removingReplicas());
+            assertEquals(
+                    String.valueOf(down),
+                    described.partitions().getFirst().movingTo().getFirst());
+            cluster.await(
+                    "no move",
+                    () -> get(remaining.listPartitionReassignments().reassignments())
+                            .isEmpty());
+            assertEquals(before, replicas(remaining, 0));
+        }
+    }
+
+    private String tool(ClusterProcesses cluster, Path plan, String... words) throws Exception {
+        var all = Stream.concat(Stream.of("--reassignment-json-file", plan.toString()), Stream.of(words));
+        var ended = KafkaTool.run(directory, cluster.kafka(2), "", TOOL, all.toArray(String[]::new));
+        assertEquals(0, ended.code(), ended::text);
+        return ended.text();
+    }
+
+    private static Map<TopicPartition, KafkaFuture<Void>> alter(Admin admin, Map<TopicPartition, List<Integer>> nodes) {
+        var wanted = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        nodes.forEach((partition, ids) -> wanted.put(partition, Optional.of(new NewPartitionReassignment(ids))));
+        return admin.alterPartitionReassignments(wanted).values();
+    }
+
+    private static int other(List<Integer> replicas) {
+        return NODES.stream()
+                .filter(node -> !replicas.contains(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static TopicPartitionInfo partition(Admin admin, int number) {
+        return get(admin.describeTopics(List.of(TOPIC)).allTopicNames())
+                .get(TOPIC)
+                .partitions()
+                .get(number);
+    }
+
+    private static List<Integer> replicas(Admin admin, int number) {
+        return partition(admin, number).replicas().stream().map(Node::id).toList();
+    }
+
+    private static String failure(KafkaFuture<?> answer) {
+        return assertThrows(CompletionException.class, () -> get(answer))
+                .getCause()
+                .getMessage();
+    }
+
+    private static <T> T get(KafkaFuture<T> answer) {
+        return answer.toCompletionStage()
+                .toCompletableFuture()
+                .copy()
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
+    }
+}

@@ -1,0 +1,145 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.cluster.placement.Regrouper;
+import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.Regrouping;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Moves partitions of the first data group to the last one with the real {@link Regrouper}, while all else continues.
+ */
+final class SimulatedSplits implements Regrouper.DataGroups {
+
+    private static final int CHILD = SimulatedCluster.DATA_GROUPS - 1;
+    private static final int WAIT_STEPS = 300;
+
+    /** Placements need more than three voters. */
+    private static final List<Integer> VOTERS = List.of(0, 1, 2, 3);
+
+    private final SimulatedCluster cluster;
+    private boolean running;
+    private int regroupings;
+
+    SimulatedSplits(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Begins a change of groups, or continues one. */
+    void act() {
+        var image = cluster.image();
+        if (image.featureLevel() < FeatureLevel.PLACEMENT || image.dataGroups() == 0) {
+            propose(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
+        } else if (!image.control().isPlaced()) {
+            propose(new MetadataCommand.Balance(true, VOTERS));
+        } else if (image.dataGroups() == CHILD) {
+            var child = GroupPlacement.first(CHILD, VOTERS, 3, new GroupSeed(List.of(), 1), 0);
+            propose(new MetadataCommand.PlaceGroups(List.of(child)));
+        } else if (isQuiet()) {
+            var next = Regrouping.next(image, 0, CHILD, true).partitions();
+            if (!next.isEmpty()) {
+                var partition = next.get(cluster.random().nextInt(next.size()));
+                propose(new MetadataCommand.StartRegrouping(new Regrouping(0, CHILD, List.of(partition))));
+            }
+        } else {
+            finish();
+        }
+    }
+
+    /** How often partitions have changed their group. */
+    int regroupings() {
+        return regroupings;
+    }
+
+    boolean isQuiet() {
+        return cluster.image().control().placement().regrouping() == null;
+    }
+
+    /** Continues a change of groups that has begun. */
+    void finish() {
+        if (running || isQuiet()) {
+            return;
+        }
+        var now = cluster.metadata().orElseThrow();
+        running = true;
+        try {
+            propose(new Regrouper(this).run(now.image().control().placement().regrouping(), now.image(), now.index()));
+            regroupings++;
+            if (cluster.random().nextInt(4) == 0) {
+                losePowerWhenForgotten();
+            }
+        } catch (IOException e) {
+            // The next attempt repeats it.
+            return;
+        } finally {
+            running = false;
+        }
+    }
+
+    /** The worst moment: the first group's checkpoint no longer has the partitions. */
+    private void losePowerWhenForgotten() throws IOException {
+        await(this::isQuiet);
+        cluster.operators().reconcile();
+        awaitCheckpoint(0, command(0, new DataCommand.ForgetProducers(0)).index());
+        await(() -> {
+            var replicas = cluster.replicas("data-0");
+            replicas.forEach(SimulatedReplica::writeCheckpoint);
+            return replicas.stream().allMatch(SimulatedReplica::isCurrent);
+        });
+        cluster.losePower();
+    }
+
+    private void propose(MetadataCommand command) {
+        cluster.leader("metadata").ifPresent(leader -> leader.raft().propose(MetadataGroup.toBytes(command), _ -> {}));
+    }
+
+    @Override
+    public CommandReply command(int group, DataCommand command) throws IOException {
+        var answer = new AtomicReference<byte[]>();
+        cluster.leader("data-" + group)
+                .orElseThrow(() -> new IOException("no leader"))
+                .raft()
+                .propose(DataGroup.toBytes(command), answer::set);
+        await(() -> answer.get() != null);
+        return RecordJson.read(answer.get(), CommandReply.class, RecordJson.Unknown.REFUSE);
+    }
+
+    @Override
+    public void awaitCheckpoint(int group, long index) throws IOException {
+        await(() -> {
+            var replicas = cluster.replicas("data-" + group);
+            replicas.forEach(SimulatedReplica::writeCheckpoint);
+            return replicas.stream()
+                            .filter(replica -> replica.checkpointer()
+                                            .newest()
+                                            .map(checkpoint -> checkpoint.at().index())
+                                            .orElse(-1L)
+                                    >= index)
+                            .count()
+                    > SimulatedCluster.NODES / 2;
+        });
+    }
+
+    private void await(BooleanSupplier condition) throws IOException {
+        for (int n = 0; !condition.getAsBoolean(); n++) {
+            if (n == WAIT_STEPS) {
+                throw new IOException("timed out");
+            }
+            cluster.pass();
+        }
+    }
+
+    @Override
+    public DataGroupImage remainder(int group, int node) {
+        throw new AssertionError("no group is given up");
+    }
+}

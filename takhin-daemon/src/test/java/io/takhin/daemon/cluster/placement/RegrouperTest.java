@@ -1,0 +1,103 @@
+package io.takhin.daemon.cluster.placement;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.Decision;
+import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.core.metadata.Regrouping;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataMachine;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RegrouperTest implements Regrouper.DataGroups {
+
+    private static final TopicId ORDERS = new TopicId(1, 0);
+    private static final List<Integer> NODES = List.of(1, 2, 3, 4);
+
+    private final DataMachine machine = new DataMachine(_ -> Integer.MAX_VALUE);
+    private final DataGroupImage[] groups = {DataGroupImage.empty(0), DataGroupImage.empty(1)};
+    private final List<String> steps = new ArrayList<>();
+    private MetadataImage metadata = MetadataImage.EMPTY;
+    private long index;
+
+    @BeforeEach
+    void addAGroup() {
+        decide(new MetadataCommand.FormatCluster("Fh3kS9vQTl2bXn0w", 1));
+        decide(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
+        decide(new MetadataCommand.CreateTopic(ORDERS, "orders", 4, 3, Map.of(), 0));
+        decide(new MetadataCommand.Balance(true, NODES));
+        decide(new MetadataCommand.PlaceGroups(
+                List.of(GroupPlacement.first(1, NODES, 3, new GroupSeed(List.of(), 9), 0))));
+    }
+
+    @Test
+    void bothGroupsHaveACheckpointBeforeClientsAreDirectedToTheNextOne() throws IOException {
+        new Regrouper(this).run(start(0), metadata, index);
+
+        assertEquals(
+                List.of("PlaceTopic 0", "checkpoint 0", "Release 0", "checkpoint 0", "Adopt 1", "checkpoint 1"), steps);
+    }
+
+    @Test
+    void aLeaderThatWasPausedDoesNotUndoLaterAdoptions() throws IOException {
+        // Given
+        var first = start(0);
+        var outdated = metadata;
+        long outdatedIndex = index;
+        decide(new Regrouper(this).run(first, metadata, index));
+        decide(new Regrouper(this).run(start(1), metadata, index));
+        // The first group has not forgotten the partition yet.
+        groups[0] = DataGroupImage.empty(0);
+
+        // When
+        new Regrouper(this).run(first, outdated, outdatedIndex);
+
+        // Then
+        assertTrue(groups[1].has(new PartitionId(ORDERS, 1)));
+    }
+
+    private Regrouping start(int partition) {
+        var regrouping = new Regrouping(0, 1, List.of(new PartitionId(ORDERS, partition)));
+        decide(new MetadataCommand.StartRegrouping(regrouping));
+        return regrouping;
+    }
+
+    private void decide(MetadataCommand command) {
+        metadata = metadata.with(((Decision.Accepted) MetadataMachine.decide(metadata, command)).events());
+        index++;
+    }
+
+    @Override
+    public CommandReply command(int group, DataCommand command) {
+        steps.add(command.getClass().getSimpleName() + " " + group);
+        var applied = machine.apply(groups[group], 1, steps.size(), DataGroup.toBytes(command));
+        groups[group] = applied.image();
+        return ((DataMachine.Reply.Command) applied.reply()).reply();
+    }
+
+    @Override
+    public void awaitCheckpoint(int group, long entry) {
+        steps.add("checkpoint " + group);
+    }
+
+    @Override
+    public DataGroupImage remainder(int group, int node) {
+        return groups[group];
+    }
+}
