@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Clusters that grow, move and split their data groups, and lose nodes, on virtual time.
  *
  * <p>Each build simulates the same clusters, {@code -Dtakhin.simulation=PT1H} others for longer, and
- * {@code -Dtakhin.seed=N} one cluster again.
+ * {@code -Dtakhin.seed=N} one cluster again. {@code -Dtakhin.years=3} adds a large cluster, which takes minutes.
  */
 class PlacementSimulationTest {
 
@@ -37,10 +37,12 @@ class PlacementSimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @EnabledIfSystemProperty(named = "takhin.years", matches = "\\d+")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void thirtyNodesWithAHundredThousandPartitionsLoseNothingForYears() {
-        var counts = simulate(1, seed -> new Size(30, seed % 2 == 0 ? 0 : 3, 100_000, Duration.ofDays(3 * 365)));
+        var time = Duration.ofDays(365L * Integer.getInteger("takhin.years"));
+
+        var counts = simulate(1, seed -> new Size(30, seed % 2 == 0 ? 0 : 3, 100_000, time));
 
         assertTrue(
                 counts.keySet().containsAll(List.of("copies", "regroupings", "lost nodes", "removed nodes", "records")),
