@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Backend;
@@ -34,6 +35,7 @@ class PartitionViewTest {
                 Backend.class.getClassLoader(),
                 new Class<?>[] {Backend.class},
                 (_, method, _) -> switch (method.getName()) {
+                    case "metadata" -> MetadataImage.EMPTY;
                     case "replicas" -> replicas;
                     case "status" -> Outcome.reject(Reason.NOT_READY, "about to be opened");
                     default -> throw new UnsupportedOperationException(method.getName());
