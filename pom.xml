@@ -706,7 +706,7 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- Real processes on a busy machine: a test that passes only when repeated is listed under "Flakes". -->
           <rerunFailingTestsCount>1</rerunFailingTestsCount>
-          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>junit.jupiter.execution.timeout.default = 600 s</configurationParameters>
           </properties>
