@@ -29,7 +29,9 @@ class HalfDoneChangeIT {
     @Test
     void isEndedWhenTheNewcomerLeadsTheMetadataAndIsInNoOtherGroup() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, GROUPS)) {
-            // Given
+            // Given: every voter is to get all groups
+            var stop = MetadataGroup.toBytes(new MetadataCommand.Balance(false, List.of()));
+            Records.done(metadata(cluster).client().command(stop, RaftCluster.PATIENCE));
             var before = cluster.membership();
             var newcomer = cluster.startNewcomer(4);
             var after = before.withVoter(newcomer);
