@@ -1,5 +1,6 @@
 package io.takhin.cli.backup;
 
+import io.takhin.common.Pause;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -34,7 +34,7 @@ final class BackupLoad implements AutoCloseable {
     private static final int ABORTED = 4;
 
     /** Between two writes of a client; bounds the memory of long runs. */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(Long.getLong("takhin.pause", 0));
+    private static final Duration PAUSE = Duration.ofMillis(Long.getLong("takhin.pause", 0));
 
     private final String bootstrap;
     private final CountDownLatch begun = new CountDownLatch(3);
@@ -102,18 +102,18 @@ final class BackupLoad implements AutoCloseable {
                 if (n % 20 == 0) {
                     sent.get(30, TimeUnit.SECONDS);
                     begun(n);
-                    LockSupport.parkNanos(PAUSE_NANOS);
+                    Pause.of(PAUSE);
                 }
             }
         }
     }
 
-    private void transact() {
+    private void transact() throws InterruptedException {
         try (var producer = producer(Map.of("transactional.id", "pairs"));
                 var group = consumer(COPIES)) {
             producer.initTransactions();
             for (int n = 1; !stopped; n++) {
-                LockSupport.parkNanos(PAUSE_NANOS);
+                Pause.of(PAUSE);
                 long sentMs = System.currentTimeMillis();
                 transactions.put(n, new Write(sentMs, Long.MAX_VALUE));
                 producer.beginTransaction();
@@ -132,11 +132,11 @@ final class BackupLoad implements AutoCloseable {
         }
     }
 
-    private void commit() {
+    private void commit() throws InterruptedException {
         try (var consumer = consumer(READERS)) {
             consumer.assign(List.of(new TopicPartition(ORDERS, 0)));
             for (int n = 1; !stopped; n++) {
-                LockSupport.parkNanos(PAUSE_NANOS);
+                Pause.of(PAUSE);
                 long sentMs = System.currentTimeMillis();
                 commits.put(n, new Write(sentMs, Long.MAX_VALUE));
                 consumer.commitSync(offset(n));
