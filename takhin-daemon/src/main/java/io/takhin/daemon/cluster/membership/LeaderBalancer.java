@@ -79,7 +79,8 @@ public final class LeaderBalancer {
         var now = metadata.control();
         var own = condition.get();
         boolean leaves = now.drained().contains(self()) || !canLead(own);
-        boolean held = now.change() != null || clock.millis() < now.leadersHeldUntilMs();
+        // A split changes the preferred leaders, and clients are still backing off from the one before it.
+        boolean held = now.change() != null || now.placement().isSplitting() || clock.millis() < now.leadersHeldUntilMs();
         for (var group : groups.all().toList()) {
             long nowMs = clock.millis();
             boolean unsteady =
@@ -95,8 +96,7 @@ public final class LeaderBalancer {
                 preferred(group)
                         .filter(to -> to != self()
                                 && candidates(group, STEADY_MS).contains(to)
-                                && monitor.hasAllReplicas(to)
-                                && hasApplied(to, group))
+                                && isComplete(to, group))
                         .ifPresent(to -> move(group, to));
             }
         }
@@ -110,12 +110,17 @@ public final class LeaderBalancer {
                 .isPresent();
     }
 
-    /** A member that was just added has the log, but may need seconds to apply it before it could serve as leader. */
-    private boolean hasApplied(int node, RaftGroupMember<?> group) {
-        return !metadata.control().isPlaced()
+    /**
+     * Whether a member could serve all partitions at once. One that was just added has the log, but may need seconds to
+     * apply it.
+     */
+    private boolean isComplete(int node, RaftGroupMember<?> group) {
+        boolean applied = !(group instanceof DataGroupMember)
+                || !metadata.control().isPlaced()
                 || monitor.status(node)
                         .filter(status -> status.hasAll(group.name(), group.membershipIndex()))
                         .isPresent();
+        return applied && monitor.hasAllReplicas(node);
     }
 
     /**
@@ -150,11 +155,11 @@ public final class LeaderBalancer {
                         .toList());
     }
 
-    /** The node that takes over a group from this one, if possible one without offline replicas; empty if none can. */
+    /** The node that takes over a group from this one, if possible a complete one; empty if none can. */
     private Optional<Integer> successor(RaftGroupMember<?> group) {
         var others = candidates(group, 0).stream().filter(id -> id != self()).toList();
-        var whole = others.stream().filter(monitor::hasAllReplicas).toList();
-        var best = whole.isEmpty() ? others : whole;
+        var complete = others.stream().filter(id -> isComplete(id, group)).toList();
+        var best = complete.isEmpty() ? others : complete;
         return preferred(group).filter(best::contains).or(() -> chosen(group, best));
     }
 

@@ -44,6 +44,11 @@ public record ClusterPlacement(
                 .anyMatch(child -> child.parent() != null && (child.group() == group || child.parent() == group));
     }
 
+    /** Whether any data group is taking partitions from another one. */
+    public boolean isSplitting() {
+        return groups.stream().anyMatch(group -> group.parent() != null);
+    }
+
     /** A copy with another placement of a data group, or with one more group. */
     ClusterPlacement with(GroupPlacement changed) {
         return of(Stream.concat(groups.stream().filter(group -> group.group() != changed.group()), Stream.of(changed))

@@ -73,7 +73,7 @@ public final class PlacementPlanner {
         running.forEach(group -> busy.addAll(group.adding(state(group).members())));
         int free = COPIES_MAX - running.size();
         // A group that is split before it moves needs half of the copies.
-        boolean balances = balances() && !isSplitting() && incomplete().isEmpty();
+        boolean balances = balances() && !placement.isSplitting() && incomplete().isEmpty();
         var moves = new ArrayList<PlacementMove>();
         for (var move : placer().plan(group -> scope(group, balances))) {
             var adding = move.after().adding(state(move.before()).members());
@@ -115,10 +115,6 @@ public final class PlacementPlanner {
         return placement.balancing() && !placement.isReassigned();
     }
 
-    private boolean isSplitting() {
-        return placed.stream().anyMatch(group -> group.parent() != null);
-    }
-
     /** The next change of the number of groups, or of the groups of partitions; empty if none is possible now. */
     public Optional<MetadataCommand> nextSplit() {
         if (image.control().change() != null || placement.regrouping() != null) {
@@ -129,7 +125,7 @@ public final class PlacementPlanner {
                     ? Optional.of(new MetadataCommand.Balance(true, List.copyOf(nodes.keySet())))
                     : Optional.empty();
         }
-        if (isSplitting()) {
+        if (placement.isSplitting()) {
             return placed.stream().flatMap(group -> continued(group).stream()).findFirst();
         }
         return incomplete().filter(_ -> balances()).flatMap(this::grown);
