@@ -1,5 +1,12 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.daemon.cluster.placement.GroupRecovery;
+import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.placement.PlacementDriver;
+import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;
 import static io.takhin.daemon.port.Records.durable;
@@ -209,6 +216,7 @@ class PlacementIT {
             }
 
             // When
+            var closed = cluster.node(4).peerClient();
             cluster.stop(4);
             cluster.stop(5);
             RaftFixture.await(
@@ -216,10 +224,16 @@ class PlacementIT {
                     TIMEOUT,
                     () -> cluster.node(1).cluster().problems().stream()
                             .anyMatch(problem -> problem.text().startsWith(name + " has lost")));
+            var unanswered = assertThrows(
+                    TakhinException.class,
+                    () -> recovery(cluster.node(1), closed)
+                            .recover(new ClusterRecoverGroup.Request(name, false, true), TIMEOUT));
             var recovered = cluster.node(1).admin().recover(request, TIMEOUT);
 
             // Then
             assertEquals(ErrorCode.REFUSED, refused.error().code());
+            assertEquals(ErrorCode.REFUSED, unanswered.error().code());
+            assertTrue(unanswered.getMessage().contains("did not report its log"), unanswered::getMessage);
             assertEquals(String.valueOf(survivor), recovered.node());
             assertTrue(cluster.node(survivor).cluster().ready());
             for (int partition = 0; partition < topic.partitionCount(); partition++) {
@@ -330,5 +344,16 @@ class PlacementIT {
         return cluster.node(2).replicas(partition) instanceof Outcome.Done<PartitionReplicas>(var found)
                 ? found.replicas()
                 : List.of();
+    }
+
+    /** The recovery of a node, with other connections to its peers. */
+    private static GroupRecovery recovery(RaftBackend node, Peers peers) {
+        var admin = (RaftAdmin) node.admin();
+        var groups = node.raftGroups();
+        var metadata = new MetadataClient(groups.metadata());
+        var ids = new RaftGroupIds(node.metadata().clusterId(), List.of(), 0);
+        var driver = new PlacementDriver(
+                groups, admin.monitor(), admin.locations(), metadata, ids, peers, TIMEOUT, admin::status);
+        return new GroupRecovery(groups, admin.monitor(), metadata, driver, ids, peers);
     }
 }

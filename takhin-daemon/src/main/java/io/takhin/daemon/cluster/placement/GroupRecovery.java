@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.placement;
 
+import io.takhin.raft.peer.UnknownRaftGroupException;
+
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
@@ -22,8 +24,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.ExecutionException;
 
 /**
  * Continues a data group that has lost its majority for good with the most up-to-date log of the remaining nodes. A new
@@ -37,7 +38,7 @@ public record GroupRecovery(
         RaftGroupIds ids,
         Peers peers) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
+    
 
     /** As in an election, Raft §5.4.1. */
     private static final Comparator<Survivor> UP_TO_DATE = Comparator.comparingLong(
@@ -103,14 +104,23 @@ public record GroupRecovery(
         return best.map(Survivor::node);
     }
 
+    /** Empty if the node has no replica. Nothing is decided without its answer: it may have what the others lack. */
     private Optional<Survivor> ask(int group, RaftMember member) {
         try {
             var answer = RegroupingRequests.get(peers.ask(ids.data(group), member, new ReplicaQuery.InspectLog(false)));
             return Optional.of(
                     new Survivor(member.id(), RecordJson.read(answer, LogEnd.class, RecordJson.Unknown.IGNORE)));
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("node", member.id()).setCause(e).log("A node has no replica of a lost group");
-            return Optional.empty();
+            if (e.getCause() instanceof ExecutionException failed
+                    && failed.getCause() instanceof UnknownRaftGroupException) {
+                return Optional.empty();
+            }
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "node " + member.id() + " did not report its log of " + RaftGroupIds.dataName(group) + ": "
+                                    + e.getMessage(),
+                            e)
+                    .withHint("try again; to continue without its records, stop that node");
         }
     }
 
