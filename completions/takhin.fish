@@ -1224,7 +1224,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'recover group'
             printf '%s\t%s\n' \
-                '--allow-empty' 'if no node has the records any more, let the partitions begin anew at offset 0' \
+                '--allow-empty' 'if no node has the records any more, let the partitions restart at offset 0' \
                 '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \

@@ -1412,7 +1412,7 @@ _takhin_options() {
       ;;
     ('recover group')
       reply=(
-        '--allow-empty:if no node has the records any more, let the partitions begin anew at offset 0'
+        '--allow-empty:if no node has the records any more, let the partitions restart at offset 0'
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

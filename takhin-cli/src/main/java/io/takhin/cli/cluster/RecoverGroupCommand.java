@@ -26,8 +26,8 @@ public final class RecoverGroupCommand implements Command {
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
 
-    private static final Option<Boolean> ALLOW_EMPTY = Option.flag(
-            "--allow-empty", "if no node has the records any more, let the partitions begin anew at offset 0");
+    private static final Option<Boolean> ALLOW_EMPTY =
+            Option.flag("--allow-empty", "if no node has the records any more, let the partitions restart at offset 0");
     private static final View<ClusterRecoverGroup.Reply> VIEW =
             View.of(reply -> List.of(reply.replacement()), (reply, _) -> layout(reply));
 

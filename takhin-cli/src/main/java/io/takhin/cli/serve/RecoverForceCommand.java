@@ -17,7 +17,7 @@ import java.util.List;
 /** {@code recover force}: changes a directory in this process, without a daemon. */
 public final class RecoverForceCommand implements Command {
 
-    private static final Option<Path> DATA_DIR =
+    static final Option<Path> DATA_DIR =
             Option.required("--data-dir", "DIRECTORY", "the data directory of the surviving node", Path::of);
 
     private static final View<Result> VIEW = View.of(result -> List.of(result.node()), RecoverForceCommand::layout);

@@ -5,19 +5,15 @@ import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
-import io.takhin.cli.command.Option;
 import io.takhin.cli.output.View;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRecovery;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** {@code recover rejoin}: changes a directory in this process, without a daemon. */
 public final class RecoverRejoinCommand implements Command {
 
-    private static final Option<Path> DATA_DIR =
-            Option.required("--data-dir", "DIRECTORY", "the data directory of the surviving node", Path::of);
     private static final View<Result> VIEW = View.line(
             Result::node,
             result -> "node " + result.node() + (result.dryRun() ? " would keep" : " keeps")
@@ -35,11 +31,11 @@ public final class RecoverRejoinCommand implements Command {
     public Description description() {
         return Description.of("recover rejoin", "prepare a stopped node to return with its replicas")
                 .details("For a cluster with distributed replicas, after \"takhin recover force\" on another node,"
-                        + " which must run. The node keeps its partitions, and gives up its copy of the metadata."
+                        + " which must run. The node keeps its partitions, and discards its copy of the metadata."
                         + " Start it and add it with \"takhin add-voter\". When all survivors are back, \"takhin"
                         + " health\" names the data groups that need \"takhin recover group\", and \"takhin"
                         + " cluster balance\" replaces the missing replicas.")
-                .options(DATA_DIR, DryRun.OFFLINE)
+                .options(RecoverForceCommand.DATA_DIR, DryRun.OFFLINE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED)
                 .example(
                         "sudo -u takhin takhin recover rejoin --data-dir /var/lib/takhin",
@@ -50,7 +46,7 @@ public final class RecoverRejoinCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var directory = invocation.get(DATA_DIR);
+        var directory = invocation.get(RecoverForceCommand.DATA_DIR);
         boolean dryRun = invocation.get(DryRun.OFFLINE);
         var node = DirectoryRecovery.inspect(List.of(directory)).nodes().getFirst();
         var backup = DirectoryRecovery.rejoin(directory, dryRun);

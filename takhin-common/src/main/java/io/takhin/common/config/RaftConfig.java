@@ -38,7 +38,7 @@ public record RaftConfig(
         String dir,
 
         @Setting(value = "15m", min = "1s", max = "365d")
-        @Doc("How long a node is unreachable before its replicas are made anew on other nodes. Only in clusters of"
+        @Doc("How long a node is unreachable before its replicas are re-created on other nodes. Only in clusters of"
                 + " more than three nodes, see takhin cluster balance.")
         Duration replaceAfter,
 

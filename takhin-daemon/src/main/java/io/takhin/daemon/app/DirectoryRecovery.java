@@ -191,7 +191,6 @@ public final class DirectoryRecovery {
             // An interrupted run has left no members to ask.
             boolean interrupted = node.groups().getFirst().voters().isEmpty() && Files.exists(node.backup());
             if (!interrupted && !RunningNodes.continuesCluster(node, tls(directory.path()))) {
-
                 throw new TakhinException(
                         AdminError.of(ErrorCode.REFUSED, "no running node continues this cluster after a recovery")
                                 .withHint("run takhin recover force on the best survivor, and start it"));

@@ -65,7 +65,7 @@ final class MaintenanceTasks {
             groups.signals().clusterChanged();
         });
         every(Duration.ofMillis(500), "raise the first feature level", admin::raiseFirstLevel);
-        every(Duration.ofSeconds(5), "format the cluster", admin::formatAgain);
+        every(Duration.ofSeconds(5), "format the cluster", admin.formatter()::formatAgain);
         every(Duration.ofMillis(250), "continue membership change", admin::continueChange);
         every(
                 Duration.ofMillis(500),
@@ -76,7 +76,7 @@ final class MaintenanceTasks {
                 "recover replicas",
                 () -> each(groups.data().stream(), ReplicaMaintenance::recover));
         every(Duration.ofMillis(250), "balance leaders", admin::balanceLeaders);
-        every(Duration.ofMillis(500), "open and give up replicas", hosting);
+        every(Duration.ofMillis(500), "open and remove replicas", hosting);
         every(Duration.ofMillis(500), "move data groups", admin::moveDataGroups);
         every(Duration.ofMillis(500), "place data groups", admin::placeDataGroups);
         every(Duration.ofSeconds(1), "place topics", () -> onEachLed(placement::reconcile));

@@ -70,7 +70,7 @@ final class RaftEvents implements RaftGroupEvents {
         var connected = parts;
         if (connected != null && group.equals(ids.metadata())) {
             // The metadata leader assigns the cluster id; the command changes nothing if there is one.
-            connected.threads.work().execute(() -> connected.admin.format(closing::get));
+            connected.threads.work().execute(() -> connected.admin.formatter().format(closing::get));
         } else if (connected != null) {
             connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameLeader);
             connected.threads.work().execute(connected.admin.locations()::announceLeadership);
@@ -138,7 +138,7 @@ final class RaftEvents implements RaftGroupEvents {
         }
     }
 
-    /** Whether the node gives up its stopped replica of a data group, or has done so; it may have a new one since. */
+    /** Whether the node removes its stopped replica of a data group, or has done so; it may have a new one since. */
     private boolean isGivenUp(Parts connected, UUID group) {
         int number = ids.number(group);
         var placement = connected.groups.image().control().placed(number);

@@ -42,6 +42,7 @@ class PageIT {
     /** Generous, because several tests may share the processors. */
     private static final int FIRST_PAINT_MS = 10_000;
 
+    private static final long BYTES_MAX = 200_000;
     private static final double LAYOUT_SHIFT_MAX = 0.05;
 
     @TempDir
@@ -274,6 +275,13 @@ class PageIT {
                 var paintMs = tab.evaluate("performance.getEntriesByName('first-contentful-paint')[0].startTime")
                         .asDouble();
                 assertTrue(paintMs < FIRST_PAINT_MS, "painted after " + paintMs + " ms");
+                var bytes = tab.evaluate("""
+                    performance.getEntries()
+                      .filter(entry => entry.entryType === 'navigation' || entry.name.includes('/page/'))
+                      .reduce((sum, entry) => sum + entry.encodedBodySize, 0)\
+                    """).asLong();
+                assertTrue(bytes > 0 && bytes < BYTES_MAX, "the page has " + bytes + " bytes");
+                System.out.printf("first paint after %.0f ms, %d bytes%n", paintMs, bytes);
                 var shift = tab.evaluate("""
                     (() => {
                       const observer = new PerformanceObserver(() => {});

@@ -1,12 +1,5 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.daemon.cluster.placement.GroupRecovery;
-import io.takhin.daemon.cluster.membership.MetadataClient;
-import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.cluster.placement.PlacementDriver;
-import io.takhin.daemon.cluster.admin.RaftAdmin;
-import io.takhin.daemon.cluster.node.RaftGroupIds;
-
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;
 import static io.takhin.daemon.port.Records.durable;
@@ -25,6 +18,12 @@ import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.placement.GroupRecovery;
+import io.takhin.daemon.cluster.placement.PlacementDriver;
+import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;

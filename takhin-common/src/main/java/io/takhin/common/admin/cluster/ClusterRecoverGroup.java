@@ -15,7 +15,8 @@ public final class ClusterRecoverGroup {
             @Doc("Whether to check the request without changing anything.")
             boolean dryRun,
 
-            @Doc("Whether its partitions begin anew, without records, if no reachable node has them.") @Nullable
+            @Doc("Whether its partitions restart at offset 0, without records, if no reachable node has them.")
+            @Nullable
             Boolean allowEmpty) {}
 
     @Doc("The group that continues.")

@@ -72,7 +72,7 @@ final class FeatureLevels {
         if (level > groups.image().featureLevel()) {
             metadata.propose(new MetadataCommand.RaiseFeatureLevel(level, version));
             if (level >= FeatureLevel.PLACEMENT) {
-                // Only new clusters distribute their replicas without being asked.
+                // Only new clusters distribute their replicas automatically.
                 metadata.propose(new MetadataCommand.Balance(true, metadata.voters()));
             }
             var _ = raiseDataGroups(level).whenComplete((_, _) -> endForming(level));

@@ -14,7 +14,6 @@ import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.member.MembersSetVoters;
 import io.takhin.common.admin.member.MembershipReply;
 import io.takhin.common.admin.member.ServerDrain;
-import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
@@ -44,12 +43,9 @@ import io.takhin.daemon.cluster.placement.PlacementDriver;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.verify.ReplicaHashes;
 import io.takhin.daemon.cluster.verify.Verification;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.MetadataCommand;
-import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.PlacementMachine;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.daemon.core.placement.PlacementPlanner;
@@ -61,16 +57,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Operator requests, and the tasks that members perform on their own. */
 public final class RaftAdmin implements ClusterAdmin {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RaftAdmin.class);
-    private static final Duration FORMAT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftOptions options;
@@ -98,6 +89,7 @@ public final class RaftAdmin implements ClusterAdmin {
     private final ReplicaHashes hashes;
     private final CheckpointRequests checkpoints;
     private final FeatureLevels levels;
+    private final ClusterFormatter formatter;
 
     /** As of the last poll: determining it reads from the disk, and peers' requests must not wait for that. */
     private volatile NodeCondition condition = NodeCondition.STARTING;
@@ -154,6 +146,7 @@ public final class RaftAdmin implements ClusterAdmin {
         this.verification = new Verification(locations, peers);
         this.checkpoints = new CheckpointRequests(groups, locations, peers);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
+        this.formatter = new ClusterFormatter(options, groups, monitor, metadata, levels);
         this.hashes = new ReplicaHashes(groups);
     }
 
@@ -188,38 +181,9 @@ public final class RaftAdmin implements ClusterAdmin {
                         .findFirst());
     }
 
-    /** Assigns the cluster id; changes nothing if the cluster has one. Blocks until it is decided. */
-    public void format(BooleanSupplier closed) {
-        if (isNew(groups.image())) {
-            levels.forming();
-            monitor.ask();
-        }
-        try {
-            metadata.command(formatCommand(), FORMAT_TIMEOUT);
-            levels.raiseFirst();
-        } catch (TakhinException e) {
-            if (!closed.getAsBoolean()) {
-                LOG.atWarn().setCause(e).log("The cluster was not formatted");
-            }
-        }
-    }
-
-    /**
-     * Whether the cluster has no content, so that its first feature level may be undecided: a former leader can fail.
-     */
-    private static boolean isNew(MetadataImage image) {
-        return image.featureLevel() == FeatureLevel.FIRST && image.topics().isEmpty();
-    }
-
-    /** Repeats the command of {@link #format} if it failed and this node is still the leader. */
-    public void formatAgain() {
-        if (groups.metadata().leads() && groups.image().dataGroups() == 0) {
-            metadata.propose(formatCommand());
-        }
-    }
-
-    private MetadataCommand formatCommand() {
-        return new MetadataCommand.FormatCluster(options.clusterId(), options.dataGroups());
+    /** Formats a new cluster. */
+    public ClusterFormatter formatter() {
+        return formatter;
     }
 
     /** Whether this node is forming the cluster. */

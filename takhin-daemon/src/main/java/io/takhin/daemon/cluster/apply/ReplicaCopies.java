@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The copies of one data group's records from other nodes: limits their bandwidth, counts them, and ends them before
- * the node gives up its replica. Thread-safe.
+ * the node removes its replica. Thread-safe.
  */
 public final class ReplicaCopies {
 
-    static final String ENDED = "this node gives up its replica";
+    static final String ENDED = "this node removes its replica";
 
     private final BandwidthLimit limit;
     private final AtomicInteger running = new AtomicInteger();

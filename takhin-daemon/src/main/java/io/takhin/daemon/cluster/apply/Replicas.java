@@ -207,7 +207,7 @@ public final class Replicas {
         return List.copyOf(dropped.getOrDefault(group, Map.of()).values());
     }
 
-    /** Deletes the logs of a data group that this node gives up. Nothing applies its entries any more. */
+    /** Deletes the logs of a data group that this node leaves. Nothing applies its entries any more. */
     public synchronized void leave(DataGroupImage group) throws IOException {
         dropped.remove(group.group());
         for (var placed : group.topics()) {

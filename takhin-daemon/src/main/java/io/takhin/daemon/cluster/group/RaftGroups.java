@@ -72,7 +72,7 @@ public final class RaftGroups {
         return member;
     }
 
-    /** Removes a data group whose replica this node gives up. */
+    /** Removes a data group whose replica this node deletes. */
     public void remove(int number) {
         data.remove(number);
     }

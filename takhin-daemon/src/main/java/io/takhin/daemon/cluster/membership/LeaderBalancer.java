@@ -80,7 +80,8 @@ public final class LeaderBalancer {
         var own = condition.get();
         boolean leaves = now.drained().contains(self()) || !canLead(own);
         // A split changes the preferred leaders, and clients are still backing off from the one before it.
-        boolean held = now.change() != null || now.placement().isSplitting() || clock.millis() < now.leadersHeldUntilMs();
+        boolean held =
+                now.change() != null || now.placement().isSplitting() || clock.millis() < now.leadersHeldUntilMs();
         for (var group : groups.all().toList()) {
             long nowMs = clock.millis();
             boolean unsteady =
@@ -94,9 +95,8 @@ public final class LeaderBalancer {
                 successor(group).filter(this::keeps).ifPresent(to -> move(group, to));
             } else if (!held && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
                 preferred(group)
-                        .filter(to -> to != self()
-                                && candidates(group, STEADY_MS).contains(to)
-                                && isComplete(to, group))
+                        .filter(to ->
+                                to != self() && candidates(group, STEADY_MS).contains(to) && isComplete(to, group))
                         .ifPresent(to -> move(group, to));
             }
         }

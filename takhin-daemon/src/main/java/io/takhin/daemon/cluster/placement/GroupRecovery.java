@@ -1,7 +1,5 @@
 package io.takhin.daemon.cluster.placement;
 
-import io.takhin.raft.peer.UnknownRaftGroupException;
-
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
@@ -20,6 +18,7 @@ import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.raft.RaftMember;
+import io.takhin.raft.peer.UnknownRaftGroupException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -37,8 +36,6 @@ public record GroupRecovery(
         PlacementDriver driver,
         RaftGroupIds ids,
         Peers peers) {
-
-    
 
     /** As in an election, Raft §5.4.1. */
     private static final Comparator<Survivor> UP_TO_DATE = Comparator.comparingLong(
@@ -75,7 +72,7 @@ public record GroupRecovery(
                 TopicDistribution.partitionsByGroup(image)[lost.group()]);
     }
 
-    /** The node to continue with; empty if there is none, and the operator gives up the records. */
+    /** The node to continue with; empty if there is none, and the operator accepts their loss. */
     private Optional<Integer> survivor(GroupPlacement lost, ClusterRecoverGroup.Request request) {
         var survivors = groups.metadata().members().stream()
                 .filter(member -> monitor.alive(member.id()))
@@ -99,7 +96,7 @@ public record GroupRecovery(
             throw new TakhinException(
                     AdminError.of(ErrorCode.REFUSED, "no reachable node has the records of " + request.group())
                             .withHint("start one of the nodes " + voters + "; if their disks are lost, --allow-empty"
-                                    + " lets its partitions begin anew"));
+                                    + " lets its partitions restart at offset 0"));
         }
         return best.map(Survivor::node);
     }

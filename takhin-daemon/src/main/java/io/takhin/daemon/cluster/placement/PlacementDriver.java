@@ -44,7 +44,7 @@ public final class PlacementDriver {
     /**
      * Places the groups of a node's cluster.
      *
-     * @param replaceAfter how long a node is unreachable before its replicas are made anew on others
+     * @param replaceAfter how long a node is unreachable before its replicas are re-created on others
      * @param own the status that this node reports
      */
     public PlacementDriver(

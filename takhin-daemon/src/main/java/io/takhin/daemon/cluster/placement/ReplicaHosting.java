@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and gives up this node's replicas of data groups, as the metadata places them. A replica is given up only after
+ * Opens and removes this node's replicas of data groups, as the metadata places them. A replica is removed only after
  * the group has committed a configuration without this node. One thread at a time calls {@link #run}.
  */
 public final class ReplicaHosting {
@@ -93,7 +93,7 @@ public final class ReplicaHosting {
                 LOG.atError()
                         .addKeyValue("group", placement.group())
                         .setCause(e)
-                        .log("A replica could not be opened or given up; this is retried");
+                        .log("A replica could not be opened or removed; this is retried");
             }
         }
         placed = Map.copyOf(done);
@@ -126,7 +126,7 @@ public final class ReplicaHosting {
 
     /**
      * A replica that the placement has is kept although the group lacks it, because the leader adds it. One that has
-     * stopped can't be added any more, and is opened anew.
+     * stopped can't be added any more, and is reopened.
      */
     private boolean isObsolete(DataGroupMember member, GroupPlacement placement) {
         int number = member.number();
@@ -164,6 +164,6 @@ public final class ReplicaHosting {
         node.remove(member.id());
         groups.replicas().leave(member.machine().image());
         directories.delete(number);
-        LOG.atInfo().addKeyValue("group", member.name()).log("This node has given up its replica of a data group");
+        LOG.atInfo().addKeyValue("group", member.name()).log("This node has removed its replica of a data group");
     }
 }

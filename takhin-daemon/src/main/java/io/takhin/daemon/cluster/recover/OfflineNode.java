@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * A stopped node's directory, which the caller has locked.
@@ -140,16 +139,15 @@ public final class OfflineNode {
      * back.
      */
     private static List<ByteBuffer> commands(boolean placed) {
-        return Stream.<MetadataCommand>of(
-                        new MetadataCommand.AbandonChange(), new MetadataCommand.Balance(false, List.of()))
-                .limit(placed ? 2 : 1)
-                .map(MetadataGroup::toBytes)
-                .toList();
+        var abandon = MetadataGroup.toBytes(new MetadataCommand.AbandonChange());
+        return placed
+                ? List.of(abandon, MetadataGroup.toBytes(new MetadataCommand.Balance(false, List.of())))
+                : List.of(abandon);
     }
 
     /**
      * Prepares the node to be added to the cluster that another one continues by {@link #force}. It keeps its data
-     * groups, and gets the metadata anew. On disk on return.
+     * groups, and copies the metadata again. On disk on return.
      */
     public void rejoin() throws IOException {
         backUp();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param seed how a group begins that was just added; null after another change, and for groups that the cluster began
  *     with
  * @param parent the group that it takes half of the partitions of, null once it has them
- * @param reassignment what a client has asked for, null if the cluster chooses the nodes
+ * @param reassignment what a client requested, null if the cluster chooses the nodes
  */
 public record GroupPlacement(
         int group,

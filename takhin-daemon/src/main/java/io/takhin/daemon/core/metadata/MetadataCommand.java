@@ -128,7 +128,8 @@ public sealed interface MetadataCommand {
      * Replaces a data group that has lost its majority for good by a new one, which takes over what one node has.
      *
      * @param next the new group on that node, with the old one as its parent
-     * @param withoutRecords true if no node has the group any more, so that its partitions begin anew; null otherwise
+     * @param withoutRecords true if no node has the group any more, so that its partitions restart at offset 0; null
+     *     otherwise
      */
     record ReplaceGroup(GroupPlacement next, @Nullable Boolean withoutRecords) implements MetadataCommand {}
 

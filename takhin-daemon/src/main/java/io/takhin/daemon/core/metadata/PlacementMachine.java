@@ -50,7 +50,7 @@ public final class PlacementMachine {
                 : control;
     }
 
-    /** Each group keeps as many replicas as any of its topics has asked for. */
+    /** Each group keeps as many replicas as any of its topics requires. */
     private static ClusterPlacement pinned(MetadataImage image, List<Integer> nodes) {
         var replicas = new int[image.dataGroups()];
         Arrays.fill(replicas, REPLICAS);

@@ -4,7 +4,7 @@ import io.takhin.daemon.core.metadata.GroupPlacement;
 import java.util.List;
 
 /**
- * A data group as the {@link PlacementPlanner} sees it, which may be some moments ago.
+ * A data group as the {@link PlacementPlanner} sees it, possibly out of date.
  *
  * @param hasLeader whether a reachable node leads it
  * @param term its term, -1 if unknown

@@ -16,13 +16,13 @@ public record PlacementNode(NodeAddress address, String rack, State state, long 
     public enum State {
         /** It can get more. */
         USABLE,
-        /** It is reachable only since a moment: it can get new, empty data groups, but nothing is copied to it. */
+        /** It has just become reachable: it can get new, empty data groups, but nothing is copied to it. */
         STARTING,
         /** It is unreachable for a short time. It keeps what it has. */
         UNREACHABLE,
-        /** It is unreachable for a long time. Its replicas are made anew if other nodes can have them. */
+        /** It is unreachable for a long time. Its replicas are re-created if other nodes can have them. */
         LOST,
-        /** It gives up all of its replicas. */
+        /** All of its replicas move to other nodes. */
         EMPTIED
     }
 

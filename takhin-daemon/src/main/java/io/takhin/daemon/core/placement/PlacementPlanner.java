@@ -73,7 +73,8 @@ public final class PlacementPlanner {
         running.forEach(group -> busy.addAll(group.adding(state(group).members())));
         int free = COPIES_MAX - running.size();
         // A group that is split before it moves needs half of the copies.
-        boolean balances = balances() && !placement.isSplitting() && incomplete().isEmpty();
+        boolean balances =
+                balances() && !placement.isSplitting() && incomplete().isEmpty();
         var moves = new ArrayList<PlacementMove>();
         for (var move : placer().plan(group -> scope(group, balances))) {
             var adding = move.after().adding(state(move.before()).members());

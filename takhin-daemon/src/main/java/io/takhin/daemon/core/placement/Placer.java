@@ -33,7 +33,7 @@ final class Placer {
     /** What a group without records counts for, so that leaders and future records are distributed too. */
     static final long GROUP_BYTES = 64 << 20;
 
-    /** A node gives away replicas while less than this part of its space is free. */
+    /** Replicas move off a node while less than this part of its space is free. */
     private static final double FREE_MIN = 0.1;
 
     /** A node gets replicas that need not move only if this part of its space stays free. */

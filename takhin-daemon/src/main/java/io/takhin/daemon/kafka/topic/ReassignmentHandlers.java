@@ -131,18 +131,18 @@ public final class ReassignmentHandlers {
     }
 
     /**
-     * What a request has asked for a data group.
+     * The reassignment that a request wants for a data group.
      *
      * @param partition the first partition of the group in the request
      * @param nodes its nodes, null to cancel
      */
-    private record Asked(String partition, @Nullable List<Integer> nodes, CompletableFuture<ApiError> result) {}
+    private record Target(String partition, @Nullable List<Integer> nodes, CompletableFuture<ApiError> result) {}
 
     /** The changes of one request. */
     private final class Alteration {
         private final ChangeOptions options;
         private final ClusterView cluster = backend.cluster();
-        private final Map<Integer, Asked> byGroup = new HashMap<>();
+        private final Map<Integer, Target> byGroup = new HashMap<>();
 
         Alteration(ChangeOptions options) {
             this.options = options;
@@ -166,7 +166,7 @@ public final class ReassignmentHandlers {
             }
             var first = byGroup.computeIfAbsent(
                     placement.get().group(),
-                    _ -> new Asked(
+                    _ -> new Target(
                             name + "-" + number,
                             nodes,
                             nodes == null ? cancel(placement.get(), now) : start(placement.get(), now, nodes)));

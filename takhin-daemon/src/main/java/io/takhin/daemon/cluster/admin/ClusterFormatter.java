@@ -1,0 +1,70 @@
+package io.takhin.daemon.cluster.admin;
+
+import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.MemberMonitor;
+import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives a new cluster its id, its data groups and its first feature level. Thread-safe. */
+public final class ClusterFormatter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterFormatter.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final RaftGroups groups;
+    private final MemberMonitor monitor;
+    private final MetadataClient metadata;
+    private final FeatureLevels levels;
+    private final MetadataCommand command;
+
+    ClusterFormatter(
+            RaftOptions options,
+            RaftGroups groups,
+            MemberMonitor monitor,
+            MetadataClient metadata,
+            FeatureLevels levels) {
+        this.groups = groups;
+        this.monitor = monitor;
+        this.metadata = metadata;
+        this.levels = levels;
+        this.command = new MetadataCommand.FormatCluster(options.clusterId(), options.dataGroups());
+    }
+
+    /** Assigns the cluster id; changes nothing if the cluster has one. Blocks until it is decided. */
+    public void format(BooleanSupplier closed) {
+        if (isNew(groups.image())) {
+            levels.forming();
+            monitor.ask();
+        }
+        try {
+            metadata.command(command, TIMEOUT);
+            levels.raiseFirst();
+        } catch (TakhinException e) {
+            if (!closed.getAsBoolean()) {
+                LOG.atWarn().setCause(e).log("The cluster was not formatted");
+            }
+        }
+    }
+
+    /**
+     * Whether the cluster has no content, so that its first feature level may be undecided: a former leader can fail.
+     */
+    private static boolean isNew(MetadataImage image) {
+        return image.featureLevel() == FeatureLevel.FIRST && image.topics().isEmpty();
+    }
+
+    /** Repeats the command of {@link #format} if it failed and this node is still the leader. */
+    public void formatAgain() {
+        if (groups.metadata().leads() && groups.image().dataGroups() == 0) {
+            metadata.propose(command);
+        }
+    }
+}
