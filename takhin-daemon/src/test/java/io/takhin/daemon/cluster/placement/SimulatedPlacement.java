@@ -70,6 +70,9 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
     private int[] partitions = {};
     private long nowMs = 1;
 
+    /** Whether the present regrouping loses topic updates. If all did, one of fifty topics would hardly ever end. */
+    private boolean lossy;
+
     /** Three nodes, which have all data groups. */
     SimulatedPlacement(long seed, PlantedBug bug, IntFunction<String> racks) {
         this.random = new Random(seed);
@@ -211,6 +214,7 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
 
     private void regroup(Regrouping regrouping) {
         producers.prefer(regrouping.partitions());
+        lossy = random.nextBoolean();
         try {
             var end = new Regrouper(this).run(regrouping, image(), metadata.index());
             unreliably(() -> decide(end));
@@ -274,7 +278,13 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
         }
         var answer = new AtomicReference<CommandReply>();
         var bytes = DataGroup.toBytes(command);
-        unreliably(() -> group(group).propose(bytes, reply -> answer.set(((DataMachine.Reply.Command) reply).reply())));
+        Runnable send =
+                () -> group(group).propose(bytes, reply -> answer.set(((DataMachine.Reply.Command) reply).reply()));
+        if (lossy || !(command instanceof DataCommand.PlaceTopic)) {
+            unreliably(send);
+        } else {
+            send.run();
+        }
         for (int n = 0; n < ANSWER_TICKS && answer.get() == null; n++) {
             tick(10);
         }
