@@ -72,6 +72,7 @@ import java.util.function.Supplier;
  */
 public final class RaftBackend implements Backend {
 
+    private final RaftOptions options;
     private final RaftPorts ports;
     private final RaftEvents events;
     private final NodeThreads threads;
@@ -107,6 +108,7 @@ public final class RaftBackend implements Backend {
             PeerRegistry registry,
             PeerPort port)
             throws IOException {
+        this.options = options;
         this.ports = ports;
         this.events = events;
         this.threads = threads;
@@ -181,23 +183,26 @@ public final class RaftBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<TopicState>> createTopic(NewTopic topic, ChangeOptions how) {
-        int partitions = topic.partitions() == NewTopic.DEFAULT ? 1 : topic.partitions();
-        return open(() -> grow(partitions, () -> changes.create(topic, how)));
+        int partitions = topic.partitions() == NewTopic.DEFAULT ? options.partitions() : topic.partitions();
+        int replicas = topic.replicationFactor() == NewTopic.DEFAULT ? options.replicationFactor() : topic.replicationFactor();
+        return open(() -> grow(partitions, replicas, () -> changes.create(topic, how)));
     }
 
     @Override
     public CompletableFuture<Outcome<TopicState>> addPartitions(String topic, NewPartitions wanted, ChangeOptions how) {
-        int more = wanted.total()
-                - metadata().topic(topic).map(TopicState::partitionCount).orElse(0);
-        return open(() -> grow(more, () -> changes.addPartitions(topic, wanted, how)));
+        var known = metadata().topic(topic);
+        int more = wanted.total() - known.map(TopicState::partitionCount).orElse(0);
+        int replicas = known.map(TopicState::replicationFactor).orElse(options.replicationFactor());
+        return open(() -> grow(more, replicas, () -> changes.addPartitions(topic, wanted, how)));
     }
 
     @Override
     public CompletableFuture<Outcome<TopicState>> alterConfigs(String topic, ConfigChange change, ChangeOptions how) {
+        // Every node has the configs of all topics.
         int memory = PartitionCapacity.partitionsFor(change.set());
         return open(() -> memory == 0
                 ? changes.alter(topic, change, how)
-                : grow(memory, () -> changes.alter(topic, change, how)));
+                : grow(memory, Integer.MAX_VALUE, () -> changes.alter(topic, change, how)));
     }
 
     @Override
@@ -375,10 +380,10 @@ public final class RaftBackend implements Backend {
     }
 
     /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
-    private <T> CompletableFuture<Outcome<T>> grow(int partitions, Supplier<CompletableFuture<Outcome<T>>> request) {
+    private <T> CompletableFuture<Outcome<T>> grow(int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
         return ports.space()
                 .refusal()
-                .or(() -> admin.capacityRefusal(partitions))
+                .or(() -> admin.capacityRefusal(partitions, replicas))
                 .map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
                 .orElseGet(request);
     }

@@ -26,6 +26,15 @@ public record PartitionCapacity(int partitionsMax, String setting) {
         return (int) (TopicState.chars(configs) / CONFIG_CHARS_EACH);
     }
 
+    /**
+     * How many of some new partitions each node gets a replica of, rounded up.
+     *
+     * @param nodes the number of nodes that share the replicas; 0 if every node has all
+     */
+    public static int share(int partitions, int replicas, int nodes) {
+        return nodes == 0 || replicas >= nodes ? partitions : (int) Math.ceilDiv((long) partitions * replicas, nodes);
+    }
+
     /** The rejection if a node can't host the cluster's partitions and {@code more} new ones; empty if it can. */
     public Optional<Rejection> refusal(int nodeId, MetadataImage image, int more) {
         return refusal(nodeId, image, null, more);

@@ -41,4 +41,13 @@ class PartitionCapacityTest {
         assertTrue(TEN.refusal(1, with(configs), 5).isEmpty());
         assertTrue(TEN.refusal(1, with(configs), 6).isPresent());
     }
+
+    @Test
+    void aNodesShareFollowsFromTheNumberOfReplicas() {
+        assertEquals(15, PartitionCapacity.share(100, 1, 7));
+        assertEquals(72, PartitionCapacity.share(100, 5, 7));
+        assertEquals(100, PartitionCapacity.share(100, 9, 7));
+        assertEquals(100, PartitionCapacity.share(100, 1, 0));
+        assertEquals(1 << 30, PartitionCapacity.share(Integer.MAX_VALUE, 3, 6));
+    }
 }

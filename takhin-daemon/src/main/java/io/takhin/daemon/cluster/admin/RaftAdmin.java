@@ -46,7 +46,7 @@ import io.takhin.daemon.cluster.verify.Verification;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.PlacementMachine;
+import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.daemon.core.placement.PlacementPlanner;
 import io.takhin.daemon.port.ClusterAdmin;
@@ -165,12 +165,11 @@ public final class RaftAdmin implements ClusterAdmin {
         return placement.planner(groups.image()).groupsFor(replicas);
     }
 
-    /** The rejection if some node can't host {@code more} partitions; empty if all can. */
-    public Optional<Rejection> capacityRefusal(int more) {
+    /** The rejection if some node can't host its share of {@code more} partitions; empty if all can. */
+    public Optional<Rejection> capacityRefusal(int more, int replicas) {
         var image = groups.image();
         var partitions = TopicDistribution.partitionsByNode(image);
-        int nodes = Math.max(1, partitions.size());
-        int share = partitions.isEmpty() ? more : more * Math.min(PlacementMachine.REPLICAS, nodes) / nodes + 1;
+        int share = PartitionCapacity.share(more, replicas, partitions.size());
         return ports.capacity()
                 .refusal(options.nodeId(), image, partitions.get(options.nodeId()), share)
                 .or(() -> monitor.statuses().stream()
