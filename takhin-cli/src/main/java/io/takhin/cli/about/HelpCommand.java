@@ -12,18 +12,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** {@code help}. */
-public final class HelpCommand implements Command {
+/**
+ * {@code help}.
+ *
+ * @param pages looks up the lines of help; fails for unknown commands
+ */
+public record HelpCommand(BiFunction<List<String>, Style, List<String>> pages) implements Command {
 
     private static final Argument<List<String>> WORDS =
             Argument.many("COMMAND", "the command, such as topic create", 0, Completes.COMMAND, Values::text);
-
-    private final BiFunction<List<String>, Style, List<String>> pages;
-
-    /** Looks up the lines of help with this function, which fails for unknown commands. */
-    public HelpCommand(BiFunction<List<String>, Style, List<String>> pages) {
-        this.pages = pages;
-    }
 
     @Override
     public Description description() {

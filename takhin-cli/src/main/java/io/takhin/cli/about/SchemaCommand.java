@@ -16,17 +16,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** {@code schema}. */
-public final class SchemaCommand implements Command {
+public record SchemaCommand(Function<String, Optional<Description>> descriptions) implements Command {
 
     private static final Argument<List<String>> WORDS =
             Argument.many("COMMAND", "the command, such as topic list", 1, Completes.COMMAND, Values::text);
-
-    private final Function<String, Optional<Description>> descriptions;
-
-    /** Looks up descriptions of commands with this function. */
-    public SchemaCommand(Function<String, Optional<Description>> descriptions) {
-        this.descriptions = descriptions;
-    }
 
     @Override
     public Description description() {

@@ -12,19 +12,12 @@ import java.util.List;
 import java.util.Objects;
 
 /** {@code version}. */
-public final class VersionCommand implements Command {
+public record VersionCommand(VersionInfo info) implements Command {
 
     private static final View<VersionInfo> VIEW = View.of(
             info -> List.of(info.version()),
             (info, wide) ->
                     List.of(new Block.Line("takhin " + info.version() + (wide ? " (Java " + info.java() + ")" : ""))));
-
-    private final VersionInfo info;
-
-    /** Prints this information. */
-    public VersionCommand(VersionInfo info) {
-        this.info = info;
-    }
 
     /** Describes this process. */
     public static VersionCommand ofThisProgram() {

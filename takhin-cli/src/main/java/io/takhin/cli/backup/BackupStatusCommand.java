@@ -30,7 +30,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** {@code backup status}. */
-public final class BackupStatusCommand implements Command {
+public record BackupStatusCommand(Clients clients) implements Command {
 
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -54,13 +54,6 @@ public final class BackupStatusCommand implements Command {
                     .map(Node::id)
                     .toList(),
             BackupStatusCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public BackupStatusCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Doc("The state of the cluster's continuous backup.")
     record Status(

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** {@code check perf}. */
-public final class CheckPerfCommand implements Command {
+public record CheckPerfCommand(Clients clients) implements Command {
 
     private static final Duration LIMIT_DEFAULT = Duration.ofMillis(50);
     private static final Duration DURATION_DEFAULT = Duration.ofSeconds(10);
@@ -65,13 +65,6 @@ public final class CheckPerfCommand implements Command {
             "replicas of the temporary topic (default: the cluster's)",
             Values::positive,
             0);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public CheckPerfCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code cluster balance}. */
-public final class ClusterBalanceCommand implements Command {
+public record ClusterBalanceCommand(Clients clients) implements Command {
 
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "show what would move without changing anything; same exit codes");
@@ -38,13 +38,6 @@ public final class ClusterBalanceCommand implements Command {
             ClusterBalance.Reply::moves,
             reply -> reply.moves().stream().map(Move::group).toList(),
             (reply, wide) -> layout(reply, wide));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ClusterBalanceCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

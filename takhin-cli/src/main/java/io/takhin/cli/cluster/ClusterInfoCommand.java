@@ -17,17 +17,10 @@ import java.util.List;
 import java.util.Objects;
 
 /** {@code cluster info}. */
-public final class ClusterInfoCommand implements Command {
+public record ClusterInfoCommand(Clients clients) implements Command {
 
     private static final View<ClusterInfo> VIEW =
             View.of(cluster -> List.of(cluster.clusterId()), ClusterInfoCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ClusterInfoCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

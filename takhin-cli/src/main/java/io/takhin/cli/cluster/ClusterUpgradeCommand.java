@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code cluster upgrade}. */
-public final class ClusterUpgradeCommand implements Command {
+public record ClusterUpgradeCommand(Clients clients) implements Command {
 
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
@@ -28,13 +28,6 @@ public final class ClusterUpgradeCommand implements Command {
 
     private static final View<ClusterUpgrade.Reply> VIEW =
             View.of(reply -> List.of(String.valueOf(reply.featureLevel())), ClusterUpgradeCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ClusterUpgradeCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code health}. */
-public final class HealthCommand implements Command {
+public record HealthCommand(Clients clients) implements Command {
 
     private static final Option<Optional<Integer>> MIN_TOLERANCE =
             Option.value("--min-tolerance", "N", "also fail if the cluster can't lose N more voters", Values::count);
@@ -43,13 +43,6 @@ public final class HealthCommand implements Command {
 
     private static final View<Health> VIEW =
             View.of(health -> health.reasons().stream().map(Reason::code).toList(), HealthCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public HealthCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code recover group}. */
-public final class RecoverGroupCommand implements Command {
+public record RecoverGroupCommand(Clients clients) implements Command {
 
     private static final Argument<String> GROUP = Argument.one(
             "GROUP", "the data group, such as data-3, as named by takhin health", Completes.NOTHING, Values::text);
@@ -30,13 +30,6 @@ public final class RecoverGroupCommand implements Command {
             Option.flag("--allow-empty", "if no node has the records any more, let the partitions restart at offset 0");
     private static final View<ClusterRecoverGroup.Reply> VIEW =
             View.of(reply -> List.of(reply.replacement()), (reply, _) -> layout(reply));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public RecoverGroupCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

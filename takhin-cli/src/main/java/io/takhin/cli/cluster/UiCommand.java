@@ -19,20 +19,13 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code ui}. */
-public final class UiCommand implements Command {
+public record UiCommand(Clients clients) implements Command {
 
     private static final View<Page> VIEW =
             View.of(page -> List.of(page.url()), (page, wide) -> List.of(new Block.Line(page.url())));
 
-    private final Clients clients;
-
     @Doc("The page of the cluster for browsers.")
     record Page(@Doc("Its address.") String url) {}
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public UiCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

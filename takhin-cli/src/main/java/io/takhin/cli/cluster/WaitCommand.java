@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code wait}. */
-public final class WaitCommand implements Command {
+public record WaitCommand(Clients clients) implements Command {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
     private static final long NS_PER_MS = 1_000_000;
@@ -36,8 +36,6 @@ public final class WaitCommand implements Command {
     private static final View<WaitResult> VIEW = View.of(
             result -> List.of(result.condition()),
             (result, wide) -> List.of(new Block.Line(result.condition() + ": " + result.observed())));
-
-    private final Clients clients;
 
     /** State of the wait; used only by the command's thread. After two seconds each change is printed. */
     private static final class Progress {
@@ -62,11 +60,6 @@ public final class WaitCommand implements Command {
                 printed = state;
             }
         }
-    }
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public WaitCommand(Clients clients) {
-        this.clients = clients;
     }
 
     @Override

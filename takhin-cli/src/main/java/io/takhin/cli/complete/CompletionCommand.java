@@ -11,18 +11,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
-/** {@code completion}. */
-public final class CompletionCommand implements Command {
+/**
+ * {@code completion}.
+ *
+ * @param catalogue created when the command runs
+ */
+public record CompletionCommand(Supplier<Catalogue> catalogue) implements Command {
 
     private static final Argument<Shell> SHELL = Argument.one(
             "SHELL", "bash, zsh or fish", new Completes.Words(Values.names(Shell.class)), Values.oneOf(Shell.class));
-
-    private final Supplier<Catalogue> catalogue;
-
-    /** Completes the commands of this catalogue, which is created when the command runs. */
-    public CompletionCommand(Supplier<Catalogue> catalogue) {
-        this.catalogue = catalogue;
-    }
 
     @Override
     public Description description() {

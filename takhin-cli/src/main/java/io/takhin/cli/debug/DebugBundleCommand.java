@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** {@code debug bundle}. */
-public final class DebugBundleCommand implements Command {
+public record DebugBundleCommand(Clients clients) implements Command {
 
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -50,13 +50,6 @@ public final class DebugBundleCommand implements Command {
 
     private static final View<BundleResult> VIEW =
             View.of(result -> List.of(result.file()), (result, wide) -> layout(result));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public DebugBundleCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

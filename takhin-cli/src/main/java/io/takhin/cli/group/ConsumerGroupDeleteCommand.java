@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code group delete}. */
-public final class ConsumerGroupDeleteCommand implements Command {
+public record ConsumerGroupDeleteCommand(Clients clients) implements Command {
 
     private static final Argument<List<String>> GROUPS =
             Argument.many("GROUP", "the groups' names", 1, Completes.GROUP, Values::text);
@@ -30,13 +30,6 @@ public final class ConsumerGroupDeleteCommand implements Command {
 
     private static final View<ConsumerGroupDelete.Reply> VIEW = new View<>(
             ConsumerGroupDelete.Reply::groups, ConsumerGroupDeleteCommand::deleted, ConsumerGroupDeleteCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ConsumerGroupDeleteCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code group describe}. */
-public final class ConsumerGroupDescribeCommand implements Command {
+public record ConsumerGroupDescribeCommand(Clients clients) implements Command {
 
     private static final Table<Member> MEMBERS = new Table<Member>()
             .left("CLIENT", Member::client)
@@ -36,13 +36,6 @@ public final class ConsumerGroupDescribeCommand implements Command {
 
     private static final View<ConsumerGroupDetails> VIEW =
             View.of(group -> group.members().stream().map(Member::id).toList(), ConsumerGroupDescribeCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ConsumerGroupDescribeCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** {@code group lag}. */
-public final class ConsumerGroupLagCommand implements Command {
+public record ConsumerGroupLagCommand(Clients clients) implements Command {
 
     private static final Option<List<String>> TOPICS =
             ConsumerGroupOptions.topics("only this topic; repeatable (default: all topics of the group)");
@@ -42,13 +42,6 @@ public final class ConsumerGroupLagCommand implements Command {
             ConsumerGroupLag.Reply::partitions,
             reply -> List.of(Long.toString(reply.total())),
             ConsumerGroupLagCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ConsumerGroupLagCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

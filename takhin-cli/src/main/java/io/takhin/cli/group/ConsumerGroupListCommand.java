@@ -13,7 +13,7 @@ import io.takhin.common.admin.group.ConsumerGroupSummary;
 import java.io.IOException;
 
 /** {@code group list}. */
-public final class ConsumerGroupListCommand implements Command {
+public record ConsumerGroupListCommand(Clients clients) implements Command {
 
     private static final Table<ConsumerGroupSummary> TABLE = new Table<ConsumerGroupSummary>()
             .left("NAME", ConsumerGroupSummary::name)
@@ -23,13 +23,6 @@ public final class ConsumerGroupListCommand implements Command {
 
     private static final View<ConsumerGroupList.Reply> VIEW =
             View.table(ConsumerGroupList.Reply::groups, ConsumerGroupSummary::name, TABLE);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ConsumerGroupListCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

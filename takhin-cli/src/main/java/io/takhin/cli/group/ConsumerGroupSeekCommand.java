@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** {@code group seek}. */
-public final class ConsumerGroupSeekCommand implements Command {
+public record ConsumerGroupSeekCommand(Clients clients) implements Command {
 
     private static final Option<Function<InstantSource, OffsetSpec>> TO = Option.required(
             "--to",
@@ -44,13 +44,6 @@ public final class ConsumerGroupSeekCommand implements Command {
 
     private static final View<ConsumerGroupSeek.Reply> VIEW = new View<>(
             ConsumerGroupSeek.Reply::partitions, reply -> List.of(reply.name()), ConsumerGroupSeekCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ConsumerGroupSeekCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

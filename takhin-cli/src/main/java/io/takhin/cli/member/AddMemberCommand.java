@@ -14,8 +14,12 @@ import io.takhin.common.admin.member.MembersAdd;
 import io.takhin.common.admin.member.MembershipReply;
 import java.io.IOException;
 
-/** {@code add-voter} and {@code add-listener}. */
-public final class AddMemberCommand implements Command {
+/**
+ * {@code add-voter} and {@code add-listener}.
+ *
+ * @param listener whether it is {@code add-listener}
+ */
+public record AddMemberCommand(Clients clients, boolean listener) implements Command {
 
     private static final Argument<String> ID =
             Argument.one("ID", "the node's id", Completes.NOTHING, MemberOptions::id);
@@ -23,15 +27,6 @@ public final class AddMemberCommand implements Command {
             Argument.one("ADDR", "its Raft address, HOST:PORT", Completes.NOTHING, Values::endpoint);
     private static final Option<Boolean> KEEP_LISTENER =
             Option.flag("--keep-listener", "at the deadline keep it as a listener instead of rolling back");
-
-    private final Clients clients;
-    private final boolean listener;
-
-    /** Creates {@code add-listener} or {@code add-voter}. */
-    public AddMemberCommand(Clients clients, boolean listener) {
-        this.clients = clients;
-        this.listener = listener;
-    }
 
     @Override
     public Description description() {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code cluster verify}. */
-public final class ClusterVerifyCommand implements Command {
+public record ClusterVerifyCommand(Clients clients) implements Command {
 
     private record Row(ClusterVerify.Verified group, ClusterVerify.Replica replica) {}
 
@@ -36,13 +36,6 @@ public final class ClusterVerifyCommand implements Command {
             reply ->
                     differing(reply).map(row -> row.replica().node()).distinct().toList(),
             (reply, wide) -> List.<Block>of(TABLE.grid(rows(reply).toList(), wide)));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ClusterVerifyCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     private static Stream<Row> rows(ClusterVerify.Reply reply) {
         return reply.groups().stream()

@@ -19,8 +19,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** {@code leader} and {@code leader show}. */
-public final class LeaderCommand implements Command {
+/**
+ * {@code leader} and {@code leader show}.
+ *
+ * @param bare whether it is {@code leader}, which prints only an id
+ */
+public record LeaderCommand(Clients clients, boolean bare) implements Command {
 
     private static final Table<GroupLeader> GROUPS = new Table<GroupLeader>()
             .left("GROUP", GroupLeader::group)
@@ -33,15 +37,6 @@ public final class LeaderCommand implements Command {
             (reply, wide) -> name(reply).stream().<Block>map(Block.Line::new).toList());
     private static final View<LeaderShow.Reply> SHOW = new View<>(
             LeaderShow.Reply::groups, LeaderCommand::name, (reply, wide) -> List.of(GROUPS.grid(reply.groups(), wide)));
-
-    private final Clients clients;
-    private final boolean bare;
-
-    /** Creates {@code leader}, which prints only an id, if {@code bare}; else {@code leader show}. */
-    public LeaderCommand(Clients clients, boolean bare) {
-        this.clients = clients;
-        this.bare = bare;
-    }
 
     private static List<String> name(LeaderShow.Reply reply) {
         return Optional.ofNullable(reply.leader()).stream().toList();

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code leader transfer}. */
-public final class LeaderTransferCommand implements Command {
+public record LeaderTransferCommand(Clients clients) implements Command {
 
     private static final Argument<Optional<String>> ID = Argument.optional(
             "ID", "the node that becomes leader of every Raft group", Completes.SERVER, MemberOptions::id);
@@ -30,13 +30,6 @@ public final class LeaderTransferCommand implements Command {
             LeaderTransfer.Reply::moved,
             reply -> reply.moved().stream().map(LeaderTransfer.Moved::group).toList(),
             LeaderTransferCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public LeaderTransferCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -17,8 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** {@code members} and {@code members list}. */
-public final class MembersListCommand implements Command {
+/**
+ * {@code members} and {@code members list}.
+ *
+ * @param name one of its two names
+ */
+public record MembersListCommand(Clients clients, String name) implements Command {
 
     private static final Table<Member> MEMBERS = new Table<Member>()
             .left("NODE", Member::id)
@@ -43,15 +47,6 @@ public final class MembersListCommand implements Command {
             MembersList.Reply::members,
             reply -> reply.members().stream().map(Member::id).toList(),
             MembersListCommand::layout);
-
-    private final Clients clients;
-    private final String name;
-
-    /** Creates the command under one of its two names. */
-    public MembersListCommand(Clients clients, String name) {
-        this.clients = clients;
-        this.name = name;
-    }
 
     @Override
     public Description description() {

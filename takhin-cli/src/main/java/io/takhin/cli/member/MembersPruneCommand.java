@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** {@code members prune}. */
-public final class MembersPruneCommand implements Command {
+public record MembersPruneCommand(Clients clients) implements Command {
 
     private static final Option<Duration> DEAD_FOR = Option.value(
             "--dead-for",
@@ -34,13 +34,6 @@ public final class MembersPruneCommand implements Command {
     private static final Option<Boolean> APPLY = Option.flag("--apply", "remove them; without it they are only listed");
 
     private static final View<PruneResult> VIEW = View.of(PruneResult::dead, MembersPruneCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public MembersPruneCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

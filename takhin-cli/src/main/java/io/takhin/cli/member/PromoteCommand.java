@@ -12,16 +12,9 @@ import io.takhin.common.admin.member.MembershipReply;
 import java.io.IOException;
 
 /** {@code promote}. */
-public final class PromoteCommand implements Command {
+public record PromoteCommand(Clients clients) implements Command {
 
     private static final Argument<String> ID = MemberOptions.member("the listener's id");
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public PromoteCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -15,18 +15,11 @@ import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 
 /** {@code remove-server}. */
-public final class RemoveServerCommand implements Command {
+public record RemoveServerCommand(Clients clients) implements Command {
 
     private static final Argument<String> ID = MemberOptions.member("the node's id");
     private static final Option<Boolean> UNSAFE =
             Option.flag("--unsafe-allow-quorum-loss", "remove it even if the remaining live voters are no quorum");
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public RemoveServerCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code server drain} and {@code server undrain}. */
-public final class ServerDrainCommand implements Command {
+public record ServerDrainCommand(Clients clients, boolean drain) implements Command {
 
     private static final Argument<Optional<String>> ID = Argument.optional(
             "ID", "the node's id (default: the node that answers)", Completes.SERVER, MemberOptions::id);
@@ -28,15 +28,6 @@ public final class ServerDrainCommand implements Command {
 
     private static final View<ServerDrain.Reply> VIEW =
             View.of(reply -> List.of(reply.id()), ServerDrainCommand::layout);
-
-    private final Clients clients;
-    private final boolean drain;
-
-    /** Creates {@code server drain} or {@code server undrain}. */
-    public ServerDrainCommand(Clients clients, boolean drain) {
-        this.clients = clients;
-        this.drain = drain;
-    }
 
     @Override
     public Description description() {

@@ -16,20 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** {@code set-voters}. */
-public final class SetVotersCommand implements Command {
+public record SetVotersCommand(Clients clients) implements Command {
 
     private static final Argument<List<String>> IDS = Argument.one(
             "ID,ID,...",
             "all voters; write a node that is not a member yet as ID@HOST:PORT",
             Completes.SERVER,
             SetVotersCommand::ids);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public SetVotersCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     private static List<String> ids(String word) {
         var ids = new ArrayList<String>();

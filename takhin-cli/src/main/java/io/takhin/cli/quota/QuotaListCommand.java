@@ -10,14 +10,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import java.io.IOException;
 
 /** {@code quota list}. */
-public final class QuotaListCommand implements Command {
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public QuotaListCommand(Clients clients) {
-        this.clients = clients;
-    }
+public record QuotaListCommand(Clients clients) implements Command {
 
     @Override
     public Description description() {

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** {@code quota set}. */
-public final class QuotaSetCommand implements Command {
+public record QuotaSetCommand(Clients clients) implements Command {
 
     private static final String NONE = "none";
 
@@ -51,13 +51,6 @@ public final class QuotaSetCommand implements Command {
             "IP",
             "for connections from this IP address; * for those without their own quota",
             Values::text);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public QuotaSetCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

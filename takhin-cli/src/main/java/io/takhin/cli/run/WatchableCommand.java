@@ -22,7 +22,7 @@ import java.util.Map;
  * Adds {@code --watch} to a command that prints a state: repeats it until it is interrupted. On a terminal each output
  * replaces the previous one, and the last one stays; elsewhere they follow each other.
  */
-final class WatchableCommand implements Command {
+record WatchableCommand(Command command) implements Command {
 
     private static final long INTERVAL_S = 2;
 
@@ -31,12 +31,6 @@ final class WatchableCommand implements Command {
 
     private static final String ENTER = "\u001b[?1049h\u001b[?25l\u001b[?7l";
     private static final String LEAVE = "\u001b[?7h\u001b[?25h\u001b[?1049l";
-
-    private final Command command;
-
-    WatchableCommand(Command command) {
-        this.command = command;
-    }
 
     @Override
     public Description description() {

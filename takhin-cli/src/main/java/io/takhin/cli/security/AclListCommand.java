@@ -10,14 +10,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import java.io.IOException;
 
 /** {@code acl list}. */
-public final class AclListCommand implements Command {
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public AclListCommand(Clients clients) {
-        this.clients = clients;
-    }
+public record AclListCommand(Clients clients) implements Command {
 
     @Override
     public Description description() {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code acl allow} and {@code acl deny}. */
-public final class AclPutCommand implements Command {
+public record AclPutCommand(Clients clients, Acl.Permission permission) implements Command {
 
     private static final Argument<String> USER =
             Argument.one("USER", "the user's name, or * for all users", Completes.USER, Values::text);
@@ -41,15 +41,6 @@ public final class AclPutCommand implements Command {
     private static final Option<String> HOST =
             Option.value("--host", "IP", "apply only to this client IP address", Values::text, Acl.ANY);
     private static final Option<Boolean> REMOVE = Option.flag("--remove", "remove the entry");
-
-    private final Clients clients;
-    private final Acl.Permission permission;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public AclPutCommand(Clients clients, Acl.Permission permission) {
-        this.clients = clients;
-        this.permission = permission;
-    }
 
     @Override
     public Description description() {

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code security ca}. */
-public final class AuthorityCommand implements Command {
+public record AuthorityCommand(Clients clients) implements Command {
 
     @Doc("The cluster's certificate authority.")
     public record Authority(
@@ -27,13 +27,6 @@ public final class AuthorityCommand implements Command {
             authority -> List.of(authority.hash()),
             (authority, _) ->
                     authority.certificate().lines().<Block>map(Block.Line::new).toList());
-
-    private final Clients clients;
-
-    /** Uses these clients. */
-    public AuthorityCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -17,7 +17,7 @@ import io.takhin.common.config.HostPort;
 import java.io.IOException;
 
 /** {@code security join-token}. */
-public final class JoinTokenCommand implements Command {
+public record JoinTokenCommand(Clients clients) implements Command {
 
     private static final Argument<Integer> ID =
             Argument.one("ID", "the id of the new node", Completes.NOTHING, Values::count);
@@ -27,13 +27,6 @@ public final class JoinTokenCommand implements Command {
             reply -> reply.token().isEmpty()
                     ? DryRun.done(true, "created") + ": token for node " + reply.nodeId()
                     : reply.token());
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public JoinTokenCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

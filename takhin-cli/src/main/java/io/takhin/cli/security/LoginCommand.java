@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** {@code login}. */
-public final class LoginCommand implements Command {
+public record LoginCommand(Supplier<TerminalLease> terminals) implements Command {
 
     private static final Option<Optional<String>> AUTHORITY =
             Option.value("--ca", "FILE", "certificate of the cluster's authority, in PEM", Values::text);
@@ -39,13 +39,6 @@ public final class LoginCommand implements Command {
 
     private static final View<Done> VIEW =
             View.line(Done::user, done -> "logged in as " + done.user() + " until " + done.expiresAt());
-
-    private final Supplier<TerminalLease> terminals;
-
-    /** Creates the command; {@code terminals} open the terminal. */
-    public LoginCommand(Supplier<TerminalLease> terminals) {
-        this.terminals = terminals;
-    }
 
     @Override
     public Description description() {

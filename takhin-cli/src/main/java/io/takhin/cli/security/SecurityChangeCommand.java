@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** {@code security close} and {@code security open}. */
-public final class SecurityChangeCommand implements Command {
+public record SecurityChangeCommand(Clients clients, boolean closes) implements Command {
 
     /** The steps to secure a cluster, in order. */
     enum Step {
@@ -77,15 +77,6 @@ public final class SecurityChangeCommand implements Command {
             .left("ADDRESS", AnonymousClientList.Client::address)
             .left("LISTENER", client -> Values.name(client.listener()))
             .left("SEEN", AnonymousClientList.Client::lastSeenAt);
-
-    private final Clients clients;
-    private final boolean closes;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public SecurityChangeCommand(Clients clients, boolean closes) {
-        this.clients = clients;
-        this.closes = closes;
-    }
 
     @Override
     public Description description() {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** {@code security status}. */
-public final class SecurityStatusCommand implements Command {
+public record SecurityStatusCommand(Clients clients) implements Command {
 
     private static final View<SecurityStatus> VIEW = View.of(
             status -> List.of(Values.name(status.authorization())),
@@ -32,13 +32,6 @@ public final class SecurityStatusCommand implements Command {
                     new Block.Field(
                             "certificate expires",
                             Objects.requireNonNullElse(status.certificateExpiresAt(), "none"))))));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public SecurityStatusCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

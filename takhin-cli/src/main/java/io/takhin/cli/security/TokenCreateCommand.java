@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** {@code token create}. */
-public final class TokenCreateCommand implements Command {
+public record TokenCreateCommand(Clients clients) implements Command {
 
     private static final Option<String> USER =
             Option.required("--user", "NAME", "the user that the token authenticates", Values::text);
@@ -27,13 +27,6 @@ public final class TokenCreateCommand implements Command {
             reply -> reply.token().isEmpty()
                     ? DryRun.done(true, "created") + ": token of " + reply.user()
                     : reply.token());
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TokenCreateCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -12,7 +12,7 @@ import io.takhin.common.admin.security.TokenList;
 import java.io.IOException;
 
 /** {@code token list}. */
-public final class TokenListCommand implements Command {
+public record TokenListCommand(Clients clients) implements Command {
 
     private static final Table<TokenList.Token> TABLE = new Table<TokenList.Token>()
             .left("ID", TokenList.Token::id)
@@ -21,13 +21,6 @@ public final class TokenListCommand implements Command {
             .wideLeft("CREATED", TokenList.Token::createdAt);
 
     private static final View<TokenList.Reply> VIEW = View.table(TokenList.Reply::tokens, TokenList.Token::id, TABLE);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TokenListCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

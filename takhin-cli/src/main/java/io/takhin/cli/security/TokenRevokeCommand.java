@@ -15,7 +15,7 @@ import io.takhin.common.admin.security.TokenRevoke;
 import java.io.IOException;
 
 /** {@code token revoke}. */
-public final class TokenRevokeCommand implements Command {
+public record TokenRevokeCommand(Clients clients) implements Command {
 
     private static final Argument<String> ID =
             Argument.one("ID", "the token's id, from takhin token list", Completes.NOTHING, Values::text);
@@ -23,13 +23,6 @@ public final class TokenRevokeCommand implements Command {
     private static final View<TokenRevoke.Reply> VIEW = View.line(
             TokenRevoke.Reply::id,
             reply -> DryRun.done(reply.dryRun(), "revoked") + ": token " + reply.id() + " of " + reply.user());
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TokenRevokeCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

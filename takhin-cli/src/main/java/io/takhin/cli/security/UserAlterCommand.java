@@ -16,7 +16,7 @@ import io.takhin.common.admin.topic.Change;
 import java.io.IOException;
 
 /** {@code user alter}. */
-public final class UserAlterCommand implements Command {
+public record UserAlterCommand(Clients clients) implements Command {
 
     private enum Answer {
         YES,
@@ -28,13 +28,6 @@ public final class UserAlterCommand implements Command {
             .completing(new Completes.Words(Values.names(Answer.class)));
 
     private static final View<UserPut.Reply> VIEW = View.line(UserPut.Reply::name, UserAlterCommand::line);
-
-    private final Clients clients;
-
-    /** Uses these clients. */
-    public UserAlterCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

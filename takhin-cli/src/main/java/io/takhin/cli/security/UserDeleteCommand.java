@@ -14,18 +14,11 @@ import io.takhin.common.admin.topic.Change;
 import java.io.IOException;
 
 /** {@code user delete}. */
-public final class UserDeleteCommand implements Command {
+public record UserDeleteCommand(Clients clients) implements Command {
 
     private static final Option<Boolean> IF_EXISTS = Option.flag("--if-exists", "succeed if the user does not exist");
 
     private static final View<UserDelete.Reply> VIEW = View.line(UserDelete.Reply::name, UserDeleteCommand::line);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public UserDeleteCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -12,7 +12,7 @@ import io.takhin.common.admin.security.UserList;
 import java.io.IOException;
 
 /** {@code user list}. */
-public final class UserListCommand implements Command {
+public record UserListCommand(Clients clients) implements Command {
 
     private static final Table<UserList.User> TABLE = new Table<UserList.User>()
             .left("NAME", UserList.User::name)
@@ -20,13 +20,6 @@ public final class UserListCommand implements Command {
             .wideLeft("MECHANISMS", user -> String.join(",", user.mechanisms()));
 
     private static final View<UserList.Reply> VIEW = View.table(UserList.Reply::users, UserList.User::name, TABLE);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public UserListCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

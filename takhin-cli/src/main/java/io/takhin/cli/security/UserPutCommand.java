@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code user create} and {@code user passwd}. */
-public final class UserPutCommand implements Command {
+public record UserPutCommand(Clients clients, Supplier<TerminalLease> terminals, boolean creates) implements Command {
 
     private static final Option<Boolean> SUPER = Option.flag("--super", "give the user all permissions");
 
@@ -26,17 +26,6 @@ public final class UserPutCommand implements Command {
             Option.flag("--keep-tokens", "keep the user's logins and tokens valid");
 
     private static final View<UserPut.Reply> VIEW = View.line(UserPut.Reply::name, UserPutCommand::line);
-
-    private final Clients clients;
-    private final Supplier<TerminalLease> terminals;
-    private final boolean creates;
-
-    /** Creates the command for clusters reached through {@code clients}; {@code terminals} open the terminal. */
-    public UserPutCommand(Clients clients, Supplier<TerminalLease> terminals, boolean creates) {
-        this.clients = clients;
-        this.terminals = terminals;
-        this.creates = creates;
-    }
 
     @Override
     public Description description() {

@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@code backup restore-topic}: copies a topic from a backup to a running cluster. */
-public final class BackupRestoreTopicCommand implements Command {
+public record BackupRestoreTopicCommand(Clients clients) implements Command {
 
     private static final String TRANSACTION_STATE = "__transaction_state";
 
@@ -51,13 +51,6 @@ public final class BackupRestoreTopicCommand implements Command {
             (result, wide) -> List.of(new Block.Line((result.dryRun() ? "would restore " : "restored ")
                     + (result.dryRun() ? Text.decimalBytes(result.bytes()) : Text.count(result.records(), "record"))
                     + " into topic " + result.topic() + ", as of " + Text.time(result.timeMs()))));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public BackupRestoreTopicCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Doc("The result for the topic.")
     public record Result(

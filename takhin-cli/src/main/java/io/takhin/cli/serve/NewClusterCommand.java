@@ -11,9 +11,6 @@ import java.nio.charset.StandardCharsets;
 /** {@code security new-cluster}. */
 public final class NewClusterCommand implements Command {
 
-    /** Needs no connection. */
-    public NewClusterCommand() {}
-
     @Override
     public Description description() {
         return Description.of("security new-cluster", "create the key of a new cluster")

@@ -19,8 +19,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code serve}: the daemon, in this process. */
-public final class ServeCommand implements Command {
+/**
+ * {@code serve}: the daemon, in this process.
+ *
+ * @param releaseSignals called before the daemon starts, because it handles signals itself
+ */
+public record ServeCommand(Runnable releaseSignals) implements Command {
 
     private static final Option<Optional<Path>> CONFIG =
             Option.value("--config", "FILE", "the configuration file, in YAML", Path::of);
@@ -51,13 +55,6 @@ public final class ServeCommand implements Command {
 
     private static final List<Option<Optional<String>>> FLAGS =
             List.of(ID, DATA_DIR, KAFKA, ADMIN, RAFT, INITIAL_VOTERS, CLUSTER_KEY_FILE, JOIN_FILE);
-
-    private final Runnable releaseSignals;
-
-    /** {@code releaseSignals} is called before the daemon starts, because it handles signals itself. */
-    public ServeCommand(Runnable releaseSignals) {
-        this.releaseSignals = releaseSignals;
-    }
 
     @Override
     public Description description() {

@@ -16,18 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** {@code batch}. */
-public final class BatchCommand implements Command {
+/**
+ * {@code batch}.
+ *
+ * @param lines runs the nested command lines
+ */
+public record BatchCommand(Supplier<Lines> lines) implements Command {
 
     private static final Argument<String> FILE =
             Argument.one("FILE", "the file of commands, - for standard input", Completes.FILE, Values::text);
-
-    private final Supplier<Lines> lines;
-
-    /** Creates the command; {@code lines} runs the nested command lines. */
-    public BatchCommand(Supplier<Lines> lines) {
-        this.lines = lines;
-    }
 
     @Override
     public Description description() {

@@ -16,25 +16,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** {@code repl}. */
-public final class ReplCommand implements Command {
-
-    private final Clients clients;
-    private final Function<Supplier<TerminalLease>, Lines> lines;
-    private final Runnable releaseSignals;
-
-    /**
-     * Runs lines with these.
-     *
-     * @param clients for the health in the prompt
-     * @param lines creates the runner of command lines, given the terminal that they can use
-     * @param releaseSignals called before the first prompt, because Ctrl-C then cancels only the running command
-     */
-    public ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lines> lines, Runnable releaseSignals) {
-        this.clients = clients;
-        this.lines = lines;
-        this.releaseSignals = releaseSignals;
-    }
+/**
+ * {@code repl}.
+ *
+ * @param clients for the health in the prompt
+ * @param lines creates the runner of command lines, given the terminal that they can use
+ * @param releaseSignals called before the first prompt, because Ctrl-C then cancels only the running command
+ */
+public record ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lines> lines, Runnable releaseSignals) implements Command {
 
     @Override
     public Description description() {

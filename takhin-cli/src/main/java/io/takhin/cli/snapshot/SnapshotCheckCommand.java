@@ -10,20 +10,15 @@ import io.takhin.cli.command.Values;
 import io.takhin.common.snapshot.SnapshotReader;
 import java.io.IOException;
 
-/** {@code snapshot inspect} and {@code snapshot verify}. */
-public final class SnapshotCheckCommand implements Command {
+/**
+ * {@code snapshot inspect} and {@code snapshot verify}.
+ *
+ * @param whole whether it is {@code snapshot verify}, which reads the whole file and not only its header
+ */
+public record SnapshotCheckCommand(boolean whole) implements Command {
 
     private static final Argument<String> FILE =
             Argument.one("FILE", "the snapshot file, - for standard input", Completes.FILE, Values::text);
-
-    private final boolean whole;
-
-    /**
-     * Creates {@code snapshot verify}, which reads the whole file, or {@code snapshot inspect}, which reads its header.
-     */
-    public SnapshotCheckCommand(boolean whole) {
-        this.whole = whole;
-    }
 
     @Override
     public Description description() {

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** {@code snapshot create}. */
-public final class SnapshotCreateCommand implements Command {
+public record SnapshotCreateCommand(Clients clients) implements Command {
 
     private static final Argument<Optional<String>> ID = Argument.optional(
             "ID", "the node's id (default: all members)", Completes.SERVER, word -> String.valueOf(Values.count(word)));
@@ -45,13 +45,6 @@ public final class SnapshotCreateCommand implements Command {
                     .distinct()
                     .toList(),
             (reply, wide) -> List.<Block>of(TABLE.grid(reply.snapshots(), wide)));
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public SnapshotCreateCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** {@code snapshot save}. */
-public final class SnapshotSaveCommand implements Command {
+public record SnapshotSaveCommand(Clients clients) implements Command {
 
     /** For standard output. Smaller than most reads of a partition, which are then written without a copy. */
     private static final int BUFFER_BYTES = 64 << 10;
@@ -43,13 +43,6 @@ public final class SnapshotSaveCommand implements Command {
 
     private static final Option<Boolean> RESUME =
             Option.flag("--resume", "continue a snapshot that was interrupted, from FILE.partial");
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public SnapshotSaveCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

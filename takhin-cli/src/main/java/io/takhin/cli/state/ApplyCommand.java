@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** {@code apply}. */
-public final class ApplyCommand implements Command {
+public record ApplyCommand(Clients clients) implements Command {
 
     private static final Option<String> FILE = Option.required(
             "-f, --file", "FILE", "the desired state, in YAML or JSON; - for standard input", Values::text);
@@ -26,13 +26,6 @@ public final class ApplyCommand implements Command {
             Option.flag("--prune", "delete topics, users and ACLs and reset configs that are not in the file");
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "print the plan and let the cluster check it without changing anything");
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ApplyCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

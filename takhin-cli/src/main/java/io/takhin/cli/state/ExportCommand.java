@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** {@code export}. */
-public final class ExportCommand implements Command {
+public record ExportCommand(Clients clients) implements Command {
 
     /** The parts of the state. */
     enum Part {
@@ -47,13 +47,6 @@ public final class ExportCommand implements Command {
             .completing(new Completes.Words(Values.names(Part.class)));
 
     private static final View<ClusterState> VIEW = View.of(ExportCommand::names, (state, _) -> List.of());
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ExportCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

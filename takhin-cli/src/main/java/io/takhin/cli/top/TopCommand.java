@@ -26,7 +26,7 @@ import org.jline.utils.ShutdownHooks;
 import org.jline.utils.Signals;
 
 /** {@code top}. */
-public final class TopCommand implements Command {
+public record TopCommand(Clients clients, Supplier<TerminalLease> terminals) implements Command {
 
     private static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(2);
     private static final Duration LEAVE_TIME = Duration.ofSeconds(5);
@@ -48,15 +48,6 @@ public final class TopCommand implements Command {
             .completing(new Completes.Words(Values.names(SortKey.class)));
     private static final Option<String> FILTER =
             Option.value("--filter", "TEXT", "show only topics whose name contains TEXT", Values::text, "");
-
-    private final Clients clients;
-    private final Supplier<TerminalLease> terminals;
-
-    /** Creates the command for clusters reached through {@code clients}; the view opens one of {@code terminals}. */
-    public TopCommand(Clients clients, Supplier<TerminalLease> terminals) {
-        this.clients = clients;
-        this.terminals = terminals;
-    }
 
     @Override
     public Description description() {

@@ -18,20 +18,13 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code topic add-partitions}. */
-public final class TopicAddPartitionsCommand implements Command {
+public record TopicAddPartitionsCommand(Clients clients) implements Command {
 
     private static final Option<Integer> TOTAL =
             Option.required("--total", "N", "the number of partitions afterwards", Values::positive);
 
     private static final View<TopicAddPartitions.Reply> VIEW =
             View.of(reply -> List.of(reply.name()), TopicAddPartitionsCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicAddPartitionsCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** {@code topic alter}. */
-public final class TopicAlterCommand implements Command {
+public record TopicAlterCommand(Clients clients) implements Command {
 
     private static final Option<List<Map.Entry<String, String>>> SET = Option.list(
                     "-c, --config", "NAME=VALUE", "set a config, as in topic create; repeatable", Values::pair)
@@ -46,13 +46,6 @@ public final class TopicAlterCommand implements Command {
 
     private static final View<TopicAlter.Reply> VIEW =
             View.of(reply -> List.of(reply.name()), TopicAlterCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicAlterCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

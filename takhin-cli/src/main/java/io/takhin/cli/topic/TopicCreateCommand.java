@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code topic create}. */
-public final class TopicCreateCommand implements Command {
+public record TopicCreateCommand(Clients clients) implements Command {
 
     private static final Argument<List<String>> TOPICS =
             Argument.many("TOPIC", "the topics' names", 1, Completes.TOPIC, Values::topic);
@@ -50,13 +50,6 @@ public final class TopicCreateCommand implements Command {
 
     @Doc("The created topics.")
     public record Created(@Doc("The result for each topic.") List<TopicCreate.Reply> topics) {}
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicCreateCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code topic delete}. */
-public final class TopicDeleteCommand implements Command {
+public record TopicDeleteCommand(Clients clients) implements Command {
 
     private static final Argument<List<String>> TOPICS =
             Argument.many("TOPIC", "the topics' names", 1, Completes.TOPIC, Values::topic);
@@ -36,13 +36,6 @@ public final class TopicDeleteCommand implements Command {
                     .map(Deleted::name)
                     .toList(),
             TopicDeleteCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicDeleteCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** {@code topic describe}. */
-public final class TopicDescribeCommand implements Command {
+public record TopicDescribeCommand(Clients clients) implements Command {
 
     private static final Argument<List<String>> TOPICS =
             Argument.many("TOPIC", "the topics' names", 1, Completes.TOPIC, Values::topic);
@@ -60,13 +60,6 @@ public final class TopicDescribeCommand implements Command {
 
     @Doc("Several topics.")
     public record Described(@Doc("The topics.") List<TopicDescription> topics) {}
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicDescribeCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -14,7 +14,7 @@ import io.takhin.common.admin.topic.TopicSummary;
 import java.io.IOException;
 
 /** {@code topic list}. */
-public final class TopicListCommand implements Command {
+public record TopicListCommand(Clients clients) implements Command {
 
     private static final Option<Boolean> INTERNAL = Option.flag("--internal", "include internal topics");
 
@@ -27,13 +27,6 @@ public final class TopicListCommand implements Command {
             .wideLeft("ID", TopicSummary::id);
 
     private static final View<TopicList.Reply> VIEW = View.table(TopicList.Reply::topics, TopicSummary::name, TABLE);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicListCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** {@code topic trim}. */
-public final class TopicTrimCommand implements Command {
+public record TopicTrimCommand(Clients clients) implements Command {
 
     private static final Option<Function<InstantSource, OffsetSpec>> TO = Option.required(
             "--to",
@@ -48,13 +48,6 @@ public final class TopicTrimCommand implements Command {
 
     private static final View<TopicTrim.Reply> VIEW =
             new View<>(TopicTrim.Reply::partitions, reply -> List.of(reply.name()), TopicTrimCommand::layout);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public TopicTrimCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

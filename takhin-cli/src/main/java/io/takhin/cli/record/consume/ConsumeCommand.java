@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** {@code consume}. */
-public final class ConsumeCommand implements Command {
+public record ConsumeCommand(Clients clients) implements Command {
 
     private enum Isolation {
         COMMITTED,
@@ -109,13 +109,6 @@ public final class ConsumeCommand implements Command {
     private static final int TAIL_MAX = 100_000;
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FOR_EVER = Duration.ofDays(365);
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ConsumeCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {

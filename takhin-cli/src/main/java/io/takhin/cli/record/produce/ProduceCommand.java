@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** {@code produce}. */
-public final class ProduceCommand implements Command {
+public record ProduceCommand(Clients clients) implements Command {
 
     private enum Acks {
         ALL,
@@ -89,13 +89,6 @@ public final class ProduceCommand implements Command {
             Values::positiveDuration);
 
     private static final View<ProduceSummary> VIEW = View.of(summary -> List.of(), (summary, wide) -> List.of());
-
-    private final Clients clients;
-
-    /** Creates the command for clusters reached through {@code clients}. */
-    public ProduceCommand(Clients clients) {
-        this.clients = clients;
-    }
 
     @Override
     public Description description() {
