@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /** Requires {@code --confirm-cluster} for changes in a protected context, and records names for completion. */
-final class ProtectedClient implements AdminClient {
+public final class ProtectedClient implements AdminClient {
 
     private final AdminClient client;
     private final Globals globals;
 
-    ProtectedClient(AdminClient client, Globals globals) {
+    public ProtectedClient(AdminClient client, Globals globals) {
         this.client = client;
         this.globals = globals;
     }

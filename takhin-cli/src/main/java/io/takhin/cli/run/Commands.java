@@ -7,7 +7,7 @@ import io.takhin.cli.backup.BackupListCommand;
 import io.takhin.cli.backup.BackupStatusCommand;
 import io.takhin.cli.backup.BackupVerifyCommand;
 import io.takhin.cli.check.CheckPerfCommand;
-import io.takhin.cli.client.ProtectedClients;
+import io.takhin.cli.client.ProtectedClient;
 import io.takhin.cli.cluster.ClusterBalanceCommand;
 import io.takhin.cli.cluster.ClusterInfoCommand;
 import io.takhin.cli.cluster.ClusterUpgradeCommand;
@@ -104,7 +104,8 @@ public final class Commands {
      * @param releaseSignals called by a command that handles signals itself from then on
      */
     public static Catalogue all(Clients clients, Runnable releaseSignals) {
-        return catalogue(new ProtectedClients(clients), releaseSignals, SystemTerminal::forView);
+        Clients protectedClients = globals -> new ProtectedClient(clients.open(globals), globals);
+        return catalogue(protectedClients, releaseSignals, SystemTerminal::forView);
     }
 
     private static Catalogue catalogue(Clients clients, Runnable releaseSignals, Supplier<TerminalLease> terminals) {

@@ -2,7 +2,6 @@ package io.takhin.cli.top;
 
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
-import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
@@ -39,13 +38,11 @@ public record TopCommand(Clients clients, Supplier<TerminalLease> terminals) imp
             "the time between readings (default: 2s)",
             Values::positiveDuration,
             INTERVAL_DEFAULT);
-    private static final Option<SortKey> SORT = Option.value(
-                    "--sort",
-                    "COLUMN",
-                    "sort topics by: " + String.join(", ", Values.names(SortKey.class)) + " (default: in)",
-                    Values.oneOf(SortKey.class),
-                    SortKey.IN)
-            .completing(new Completes.Words(Values.names(SortKey.class)));
+    private static final Option<SortKey> SORT = Option.choice(
+            "--sort",
+            "COLUMN",
+            "sort topics by: " + String.join(", ", Values.names(SortKey.class)) + " (default: in)",
+            SortKey.IN);
     private static final Option<String> FILTER =
             Option.value("--filter", "TEXT", "show only topics whose name contains TEXT", Values::text, "");
 

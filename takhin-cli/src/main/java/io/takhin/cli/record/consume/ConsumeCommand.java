@@ -72,14 +72,12 @@ public record ConsumeCommand(Clients clients) implements Command {
             "FORMAT",
             "record format, or jsonl (default: " + Format.LINES + "); see: takhin format check --help",
             ConsumeCommand::format);
-    private static final Option<Isolation> ISOLATION = Option.value(
-                    "--isolation",
-                    "LEVEL",
-                    "committed: omit records of open and aborted transactions; or uncommitted (default:"
-                            + " committed)",
-                    Values.oneOf(Isolation.class),
-                    Isolation.COMMITTED)
-            .completing(new Completes.Words(Values.names(Isolation.class)));
+    private static final Option<Isolation> ISOLATION = Option.choice(
+            "--isolation",
+            "LEVEL",
+            "committed: omit records of open and aborted transactions; or uncommitted (default:"
+                    + " committed)",
+            Isolation.COMMITTED);
     private static final Option<Optional<String>> GROUP = Option.value(
                     "-g, --group",
                     "GROUP",
@@ -88,14 +86,12 @@ public record ConsumeCommand(Clients clients) implements Command {
             .completing(Completes.GROUP);
     private static final Option<Optional<Duration>> IDLE = Option.value(
             "--idle", "TIME", "with --group: stop when no record has arrived for this time", Values::positiveDuration);
-    private static final Option<Commit> COMMIT = Option.value(
-                    "--commit",
-                    "WHEN",
-                    "with --group: auto, after records are written; or manual, one for each line on standard input"
-                            + " (default: auto)",
-                    Values.oneOf(Commit.class),
-                    Commit.AUTO)
-            .completing(new Completes.Words(Values.names(Commit.class)));
+    private static final Option<Commit> COMMIT = Option.choice(
+            "--commit",
+            "WHEN",
+            "with --group: auto, after records are written; or manual, one for each line on standard input"
+                    + " (default: auto)",
+            Commit.AUTO);
     private static final Option<Boolean> DECODE =
             Option.flag("--decode", "decode Avro, Protobuf and JSON with the schemas of --schema-registry");
     private static final Option<Optional<URI>> SCHEMA_REGISTRY = Option.value(

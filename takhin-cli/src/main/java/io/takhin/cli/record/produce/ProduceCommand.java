@@ -72,14 +72,12 @@ public record ProduceCommand(Clients clients) implements Command {
             Option.flag("--keep-partition", "use the partition in each record (jsonl; implied by a format with %p)");
     private static final Option<Codec> COMPRESSION =
             Option.choice("--compression", "CODEC", "none, gzip, snappy, lz4 or zstd (default: none)", Codec.NONE);
-    private static final Option<Acks> ACKS = Option.value(
-                    "--acks",
-                    "WHEN",
-                    "all: wait until the record is replicated; leader: until the leader has written it (default:"
-                            + " all)",
-                    Values.oneOf(Acks.class),
-                    Acks.ALL)
-            .completing(new Completes.Words(Values.names(Acks.class)));
+    private static final Option<Acks> ACKS = Option.choice(
+            "--acks",
+            "WHEN",
+            "all: wait until the record is replicated; leader: until the leader has written it (default:"
+                    + " all)",
+            Acks.ALL);
     private static final Option<OnError> ON_ERROR = Option.choice(
             "--on-error", "WHAT", "at malformed input stop, or skip the record (default: stop)", OnError.STOP);
     private static final Option<Optional<Duration>> TIMEOUT = Option.value(
