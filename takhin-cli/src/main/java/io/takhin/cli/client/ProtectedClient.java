@@ -12,9 +12,8 @@ import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.admin.stream.WatchRequest;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import java.lang.reflect.RecordComponent;
+import io.takhin.common.json.RecordShape;
 import java.time.Duration;
-import java.util.Arrays;
 
 /** Requires {@code --confirm-cluster} for changes in a protected context, and records names for completion. */
 public final class ProtectedClient implements AdminClient {
@@ -87,17 +86,7 @@ public final class ProtectedClient implements AdminClient {
 
     /** Requests that support a dry run have this member. */
     private static boolean isDryRun(Record request) {
-        return Arrays.stream(request.getClass().getRecordComponents())
-                .filter(component -> component.getName().equals("dryRun"))
-                .map(component -> value(component, request))
-                .anyMatch(Boolean.TRUE::equals);
-    }
-
-    private static Object value(RecordComponent component, Record request) {
-        try {
-            return component.getAccessor().invoke(request);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
+        return RecordShape.of(request.getClass()).components().stream()
+                .anyMatch(component -> component.name().equals("dryRun") && Boolean.TRUE.equals(component.of(request)));
     }
 }

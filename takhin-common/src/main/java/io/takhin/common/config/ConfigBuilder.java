@@ -1,6 +1,6 @@
 package io.takhin.common.config;
 
-import java.lang.reflect.InvocationTargetException;
+import io.takhin.common.json.RecordShape;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Map;
@@ -48,15 +48,6 @@ final class ConfigBuilder {
     }
 
     private static <R extends Record> R create(Class<R> type, Object[] members) {
-        try {
-            var parameters = Arrays.stream(type.getRecordComponents())
-                    .map(RecordComponent::getType)
-                    .toArray(Class<?>[]::new);
-            return type.getDeclaredConstructor(parameters).newInstance(members);
-        } catch (NoSuchMethodException | InstantiationException | IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        } catch (InvocationTargetException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        return type.cast(RecordShape.of(type).create(members));
     }
 }

@@ -1,8 +1,9 @@
 package io.takhin.common.config;
 
-import java.lang.reflect.RecordComponent;
+import io.takhin.common.json.RecordShape;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Formats a configuration as YAML. */
@@ -13,18 +14,18 @@ public final class ConfigText {
     /** All keys with their values. */
     public static String of(Configuration configuration) {
         var text = new StringBuilder();
-        for (var section : Configuration.class.getRecordComponents()) {
-            text.append(section.getName()).append(":\n");
-            text.append(members(value(section, configuration)));
+        for (var section : RecordShape.of(Configuration.class).components()) {
+            text.append(section.name()).append(":\n");
+            text.append(members(Objects.requireNonNull(section.of(configuration))));
         }
         return text.toString();
     }
 
     private static String members(Object record) {
         var text = new StringBuilder();
-        for (var component : record.getClass().getRecordComponents()) {
-            text.append("  ").append(component.getName()).append(":");
-            append(text, value(component, record));
+        for (var component : RecordShape.of(record.getClass()).components()) {
+            text.append("  ").append(component.name()).append(":");
+            append(text, Objects.requireNonNull(component.of(record)));
         }
         return text.toString();
     }
@@ -52,13 +53,5 @@ public final class ConfigText {
 
     private static String quoted(Object value) {
         return "\"" + value.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
-    }
-
-    private static Object value(RecordComponent component, Object record) {
-        try {
-            return component.getAccessor().invoke(record);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

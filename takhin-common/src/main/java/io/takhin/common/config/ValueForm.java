@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Parses and formats the values of keys. */
@@ -24,9 +23,6 @@ final class ValueForm {
                     .map(String::trim)
                     .filter(item -> !item.isEmpty())
                     .toList();
-        }
-        if (key.isMap()) {
-            return Map.of();
         }
         var type = (Class<?>) key.type();
         if (type == String.class) {

@@ -79,8 +79,8 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
             return RecordShape.doc(declaration);
         }
 
-        @Nullable
-        Object of(Object record) {
+        /** Its value in a record. */
+        public @Nullable Object of(Object record) {
             try {
                 return accessor.invoke(record);
             } catch (IllegalAccessException e) {
@@ -126,7 +126,8 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
         return null;
     }
 
-    Object create(@Nullable Object[] values) {
+    /** Calls the canonical constructor. */
+    public Object create(@Nullable Object[] values) {
         try {
             return constructor.newInstance(values);
         } catch (InstantiationException | IllegalAccessException e) {
