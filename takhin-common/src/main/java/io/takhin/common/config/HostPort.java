@@ -24,15 +24,24 @@ public record HostPort(String host, int port) {
         if (bracketed) {
             host = host.substring(1, host.length() - 1);
         }
-        var port = text.substring(colon + 1);
-        boolean number = !port.isEmpty()
-                && port.length() <= 5
-                && port.chars().allMatch(Character::isDigit)
-                && Integer.parseInt(port) <= PORT_MAX;
-        if (host.isEmpty() || host.indexOf('[') >= 0 || !number || (!bracketed && host.indexOf(':') >= 0)) {
+        int port = port(text.substring(colon + 1));
+        if (host.isEmpty() || host.indexOf('[') >= 0 || port < 0 || (!bracketed && host.indexOf(':') >= 0)) {
             throw new IllegalArgumentException("is not a valid address: expected HOST:PORT, e.g. 127.0.0.1:7070");
         }
-        return new HostPort(host, Integer.parseInt(port));
+        return new HostPort(host, port);
+    }
+
+    /** The number, -1 if it is invalid. Every command gets here, so no stream is used. */
+    private static int port(String text) {
+        int port = 0;
+        for (int i = 0; i < text.length(); i++) {
+            int digit = text.charAt(i) - '0';
+            if (digit < 0 || digit > 9 || port > PORT_MAX) {
+                return -1;
+            }
+            port = port * 10 + digit;
+        }
+        return text.isEmpty() || port > PORT_MAX ? -1 : port;
     }
 
     /** Whether the address can be reached only on its own machine. */

@@ -1,5 +1,6 @@
 package io.takhin.common.admin.client;
 
+import io.takhin.common.config.HostPort;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 
@@ -11,11 +12,7 @@ import io.takhin.common.error.TakhinException;
  */
 public record Endpoint(String host, int port) {
 
-    /** The default address of a daemon. */
-    public static final Endpoint DEFAULT = new Endpoint("127.0.0.1", 7070);
-
     private static final String LOCAL = "unix:";
-    private static final int PORT_MAX = 65_535;
 
     /**
      * Parses {@code HOST:PORT}, {@code [IPV6]:PORT} or {@code unix:/PATH}.
@@ -26,30 +23,16 @@ public record Endpoint(String host, int port) {
         if (text.startsWith(LOCAL)) {
             return new Endpoint(text.substring(LOCAL.length()), 0);
         }
-        int colon = text.lastIndexOf(':');
-        var host = colon < 0 ? "" : text.substring(0, colon);
-        boolean bracketed = host.length() > 2 && host.startsWith("[") && host.endsWith("]");
-        if (bracketed) {
-            host = host.substring(1, host.length() - 1);
-        }
-        int port = port(text.substring(colon + 1));
-        if (host.isEmpty() || host.indexOf('[') >= 0 || port < 1 || (!bracketed && host.indexOf(':') >= 0)) {
-            throw TakhinException.of(
-                    ErrorCode.USAGE, "invalid address \"" + text + "\": expected HOST:PORT, e.g. 127.0.0.1:7070");
-        }
-        return new Endpoint(host, port);
-    }
-
-    private static int port(String text) {
-        int port = 0;
-        for (int i = 0; i < text.length(); i++) {
-            int digit = text.charAt(i) - '0';
-            if (digit < 0 || digit > 9 || port > PORT_MAX) {
-                return -1;
+        try {
+            var address = HostPort.parse(text);
+            if (address.port() > 0) {
+                return new Endpoint(address.host(), address.port());
             }
-            port = port * 10 + digit;
+        } catch (IllegalArgumentException e) {
+            // Reported below, like port 0.
         }
-        return port > PORT_MAX ? -1 : port;
+        throw TakhinException.of(
+                ErrorCode.USAGE, "invalid address \"" + text + "\": expected HOST:PORT, e.g. 127.0.0.1:7070");
     }
 
     /** Whether it is a UNIX socket of this machine. */
@@ -59,9 +42,6 @@ public record Endpoint(String host, int port) {
 
     @Override
     public String toString() {
-        if (isLocal()) {
-            return LOCAL + host;
-        }
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+        return isLocal() ? LOCAL + host : new HostPort(host, port).toString();
     }
 }
