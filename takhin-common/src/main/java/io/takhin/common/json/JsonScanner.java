@@ -61,22 +61,16 @@ final class JsonScanner {
 
     /** The string after its opening quote; consumes the closing quote. */
     String text() {
-        int start = position;
-        boolean ascii = true;
-        while (position < json.length && json[position] != '"' && json[position] != '\\') {
-            if (json[position] >= 0 && json[position] < ' ') {
-                throw wrong("unescaped control character in a string");
-            }
-            ascii &= json[position] >= 0;
-            position++;
+        var plain = plain();
+        if (take('"')) {
+            return plain;
         }
-        var plain = ascii
-                ? new String(json, start, position - start, StandardCharsets.ISO_8859_1)
-                : decoded(start, position);
-        if (position == json.length) {
-            throw wrong("unterminated string");
+        var text = new StringBuilder(plain);
+        while (take('\\')) {
+            text.append(escape()).append(plain());
         }
-        return json[position++] == '"' ? plain : escaped(plain);
+        expect('"');
+        return paired(text.toString());
     }
 
     /** The next number, as written. */
@@ -127,26 +121,24 @@ final class JsonScanner {
         }
     }
 
-    /** The rest of a string after its first backslash. */
-    private String escaped(String before) {
-        var text = new StringBuilder(before);
-        while (true) {
-            text.append(escape());
-            int start = position;
-            while (position < json.length && json[position] != '"' && json[position] != '\\') {
-                if (json[position] >= 0 && json[position] < ' ') {
-                    throw wrong("unescaped control character in a string");
-                }
-                position++;
+    /** The part of a string before the next quote or backslash. */
+    private String plain() {
+        int start = position;
+        boolean ascii = true;
+        while (position < json.length && json[position] != '"' && json[position] != '\\') {
+            if (json[position] >= 0 && json[position] < ' ') {
+                throw wrong("unescaped control character in a string");
             }
-            text.append(decoded(start, position));
-            if (position == json.length) {
-                throw wrong("unterminated string");
-            }
-            if (json[position++] == '"') {
-                return paired(text.toString());
-            }
+            ascii &= json[position] >= 0;
+            position++;
         }
+        var plain = ascii
+                ? new String(json, start, position - start, StandardCharsets.ISO_8859_1)
+                : decoded(start, position);
+        if (position == json.length) {
+            throw wrong("unterminated string");
+        }
+        return plain;
     }
 
     private char escape() {
