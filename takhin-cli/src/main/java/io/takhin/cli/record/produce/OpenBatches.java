@@ -34,6 +34,7 @@ final class OpenBatches {
     private final List<Integer> open = new ArrayList<>();
     private int sticky;
     private long bytes;
+    private long lastTicket;
     private @Nullable BatchBuilder spare;
 
     OpenBatches(TopicWriter writer, String topic, DeliverySettings delivery, Outlet outlet) {
@@ -67,15 +68,15 @@ final class OpenBatches {
     }
 
     /** Adds a record that was checked. */
-    void append(MutableRecord record, long timestampMs, BatchIds tickets) throws InterruptedException {
+    void append(MutableRecord record, long timestampMs) throws InterruptedException {
         int partition = partition(record);
         var builder = builders[partition];
         if (builder != null
                 && builder.count() > 0
                 && builder.size() + BatchBuilder.sizeOf(record) > Math.min(bytesMax, BYTES_AIM)) {
-            finish(partition, builder, tickets);
+            finish(partition, builder);
             open.remove(Integer.valueOf(partition)); // the element, not the index
-            append(record, timestampMs, tickets); // without a key, the next batch goes to the next partition
+            append(record, timestampMs); // without a key, the next batch goes to the next partition
             return;
         }
         if (builder == null) {
@@ -91,11 +92,11 @@ final class OpenBatches {
     }
 
     /** Finishes all batches with records. */
-    void finishAll(BatchIds tickets) throws InterruptedException {
+    void finishAll() throws InterruptedException {
         for (int partition : open) {
             var builder = builders[partition];
             if (builder != null && builder.count() > 0) {
-                finish(partition, builder, tickets);
+                finish(partition, builder);
             }
         }
         open.clear();
@@ -111,7 +112,7 @@ final class OpenBatches {
         return record.key().isNull() ? sticky : Murmur2.partition(record.key(), partitions);
     }
 
-    private void finish(int partition, BatchBuilder builder, BatchIds tickets) throws InterruptedException {
+    private void finish(int partition, BatchBuilder builder) throws InterruptedException {
         int records = builder.count();
         bytes -= builder.size() - BatchBuilder.HEADER_BYTES;
         var opened = writer.opened();
@@ -130,6 +131,6 @@ final class OpenBatches {
                     ErrorCode.INTERNAL,
                     "a batch of " + batch.length + " bytes, more than the " + bytesMax + " allowed");
         }
-        outlet.put(new PendingBatch(writer, tickets.next(), partition, batch, records, input));
+        outlet.put(new PendingBatch(writer, ++lastTicket, partition, batch, records, input));
     }
 }

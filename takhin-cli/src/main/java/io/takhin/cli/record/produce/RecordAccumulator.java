@@ -55,7 +55,6 @@ final class RecordAccumulator {
     private final BlockingQueue<PendingBatch> queue = new ArrayBlockingQueue<>(QUEUE_BATCHES);
     private final Map<String, OpenBatches> topics = new LinkedHashMap<>();
     private final List<TopicWriter> writers = new CopyOnWriteArrayList<>();
-    private final BatchIds tickets = new BatchIds();
     private volatile boolean stopped;
     private @Nullable OpenBatches only;
     private @Nullable List<PendingBatch> collected;
@@ -123,9 +122,9 @@ final class RecordAccumulator {
             throw new BadRecordException(at, problem);
         }
         tally.countRead();
-        batches.append(record, record.timestampMs() >= 0 ? record.timestampMs() : nowMs, tickets);
+        batches.append(record, record.timestampMs() >= 0 ? record.timestampMs() : nowMs);
         if (batches.bytes() > OPEN_BYTES_MAX / topics.size()) {
-            batches.finishAll(tickets);
+            batches.finishAll();
         }
     }
 
@@ -175,7 +174,7 @@ final class RecordAccumulator {
     /** Finishes all batches; the caller holds the lock. */
     void finishAll() throws InterruptedException {
         for (var batches : topics.values()) {
-            batches.finishAll(tickets);
+            batches.finishAll();
         }
     }
 

@@ -31,8 +31,8 @@ class OpenBatchesTest {
             // When
             for (int i = 0; i < PARTITIONS; i++) {
                 record.partition(i);
-                batches.append(record, 0, new BatchIds());
-                batches.finishAll(new BatchIds());
+                batches.append(record, 0);
+                batches.finishAll();
             }
 
             // Then
