@@ -4,6 +4,7 @@ import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.common.record.BatchFormat;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -84,21 +85,22 @@ public final class BatchBuilder {
         if (!isCompressed && codec != Codec.NONE) {
             finished = Arrays.copyOf(batch, size);
         }
-        BatchBytes.putLong(finished, 0, 0);
-        BatchBytes.putInt(finished, BatchFormat.LENGTH, finished.length - BatchFormat.PREFIX);
-        BatchBytes.putInt(finished, BatchFormat.LEADER_EPOCH, -1);
+        var header = ByteBuffer.wrap(finished);
+        header.putLong(0, 0);
+        header.putInt(BatchFormat.LENGTH, finished.length - BatchFormat.PREFIX);
+        header.putInt(BatchFormat.LEADER_EPOCH, -1);
         finished[BatchFormat.MAGIC] = BatchFormat.MAGIC_VALUE;
-        BatchBytes.putShort(finished, BatchFormat.ATTRIBUTES, isCompressed ? codec.id() : 0);
-        BatchBytes.putInt(finished, BatchFormat.LAST_OFFSET_DELTA, count - 1);
-        BatchBytes.putLong(finished, BatchFormat.BASE_TIMESTAMP, baseTimestampMs);
-        BatchBytes.putLong(finished, BatchFormat.MAX_TIMESTAMP, maxTimestampMs);
-        BatchBytes.putLong(finished, BatchFormat.PRODUCER_ID, stamp.producerId());
-        BatchBytes.putShort(finished, BatchFormat.PRODUCER_EPOCH, stamp.producerEpoch());
-        BatchBytes.putInt(finished, BatchFormat.BASE_SEQUENCE, stamp.baseSequence());
-        BatchBytes.putInt(finished, BatchFormat.COUNT, count);
+        header.putShort(BatchFormat.ATTRIBUTES, (short) (isCompressed ? codec.id() : 0));
+        header.putInt(BatchFormat.LAST_OFFSET_DELTA, count - 1);
+        header.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestampMs);
+        header.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestampMs);
+        header.putLong(BatchFormat.PRODUCER_ID, stamp.producerId());
+        header.putShort(BatchFormat.PRODUCER_EPOCH, (short) stamp.producerEpoch());
+        header.putInt(BatchFormat.BASE_SEQUENCE, stamp.baseSequence());
+        header.putInt(BatchFormat.COUNT, count);
         crc.reset();
         crc.update(finished, BatchFormat.ATTRIBUTES, finished.length - BatchFormat.ATTRIBUTES);
-        BatchBytes.putInt(finished, BatchFormat.CRC, (int) crc.getValue());
+        header.putInt(BatchFormat.CRC, (int) crc.getValue());
         size = BatchFormat.RECORDS;
         count = 0;
         return finished;

@@ -76,8 +76,9 @@ public final class BatchReader {
         if (end - start < BatchFormat.RECORDS) {
             throw damaged("it is truncated", null);
         }
-        baseOffset = BatchBytes.getLong(bytes, start);
-        int length = BatchBytes.getInt(bytes, start + BatchFormat.LENGTH);
+        var buffer = ByteBuffer.wrap(bytes);
+        baseOffset = buffer.getLong(start);
+        int length = buffer.getInt(start + BatchFormat.LENGTH);
         int batchEnd = start + BatchFormat.PREFIX + length;
         if (length < BatchFormat.RECORDS - BatchFormat.PREFIX || length > end - start - BatchFormat.PREFIX) {
             throw damaged("its length is " + length, null);
@@ -87,18 +88,18 @@ public final class BatchReader {
         }
         crc.reset();
         crc.update(bytes, start + BatchFormat.ATTRIBUTES, batchEnd - start - BatchFormat.ATTRIBUTES);
-        if ((int) crc.getValue() != BatchBytes.getInt(bytes, start + BatchFormat.CRC)) {
+        if ((int) crc.getValue() != buffer.getInt(start + BatchFormat.CRC)) {
             throw damaged("its checksum does not match", null);
         }
         nextBatch = batchEnd;
-        int attributes = BatchBytes.getShort(bytes, start + BatchFormat.ATTRIBUTES);
+        int attributes = buffer.getShort(start + BatchFormat.ATTRIBUTES);
         if ((attributes & BatchFormat.CONTROL) != 0) {
             return;
         }
-        baseTimestampMs = BatchBytes.getLong(bytes, start + BatchFormat.BASE_TIMESTAMP);
-        maxTimestampMs = BatchBytes.getLong(bytes, start + BatchFormat.MAX_TIMESTAMP);
+        baseTimestampMs = buffer.getLong(start + BatchFormat.BASE_TIMESTAMP);
+        maxTimestampMs = buffer.getLong(start + BatchFormat.MAX_TIMESTAMP);
         stampedByLog = (attributes & BatchFormat.LOG_APPEND_TIME) != 0;
-        recordsLeft = BatchBytes.getInt(bytes, start + BatchFormat.COUNT);
+        recordsLeft = buffer.getInt(start + BatchFormat.COUNT);
         openRecords(attributes & BatchFormat.COMPRESSION_MASK, start + BatchFormat.RECORDS, batchEnd);
     }
 
