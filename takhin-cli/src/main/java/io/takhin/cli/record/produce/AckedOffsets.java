@@ -3,8 +3,7 @@ package io.takhin.cli.record.produce;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Partitions and offsets of acknowledged records, for a user at a terminal. Keeps a limited number of ranges and counts
@@ -30,70 +29,50 @@ final class AckedOffsets {
         }
     }
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final List<Range> ranges = new ArrayList<>();
     private long others;
 
     /** Adds a batch whose first record has this offset. */
-    void add(PendingBatch batch, long baseOffset) {
-        lock.lock();
-        try {
-            var next =
-                    new Range(batch.writer().topic(), batch.partition(), baseOffset, baseOffset + batch.records() - 1);
-            for (int i = 0; i < ranges.size(); i++) {
-                var range = ranges.get(i);
-                if (range.endsBefore(next)) {
-                    ranges.set(i, new Range(range.topic, range.partition, range.first, next.last));
-                    return;
-                }
+    synchronized void add(PendingBatch batch, long baseOffset) {
+        var next =
+                new Range(batch.writer().topic(), batch.partition(), baseOffset, baseOffset + batch.records() - 1);
+        for (int i = 0; i < ranges.size(); i++) {
+            var range = ranges.get(i);
+            if (range.endsBefore(next)) {
+                ranges.set(i, new Range(range.topic, range.partition, range.first, next.last));
+                return;
             }
-            if (ranges.size() < RANGES_MAX) {
-                ranges.add(next);
-            } else {
-                others += batch.records();
-            }
-        } finally {
-            lock.unlock();
+        }
+        if (ranges.size() < RANGES_MAX) {
+            ranges.add(next);
+        } else {
+            others += batch.records();
         }
     }
 
     /** Called after the outcome of records was counted. */
-    void changed() {
-        lock.lock();
-        try {
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    synchronized void changed() {
+        notifyAll();
     }
 
     /** Waits for a limited time until the outcome of every record is known. */
-    void awaitOutcomes(Tally tally) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long leftNs = ACK_WAIT.toNanos();
-            while (tally.pending() > 0 && leftNs > 0) {
-                leftNs = changed.awaitNanos(leftNs);
-            }
-        } finally {
-            lock.unlock();
+    synchronized void awaitOutcomes(Tally tally) throws InterruptedException {
+        long leftNs = ACK_WAIT.toNanos();
+        long endNs = System.nanoTime() + leftNs;
+        while (tally.pending() > 0 && leftNs > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            leftNs = endNs - System.nanoTime();
         }
     }
 
     /** A line for each range since the last call. */
-    List<String> take() {
-        lock.lock();
-        try {
-            var lines = new ArrayList<>(ranges.stream().map(Range::toString).toList());
-            if (others > 0) {
-                lines.add("and " + others + " more records at other offsets");
-            }
-            ranges.clear();
-            others = 0;
-            return lines;
-        } finally {
-            lock.unlock();
+    synchronized List<String> take() {
+        var lines = new ArrayList<>(ranges.stream().map(Range::toString).toList());
+        if (others > 0) {
+            lines.add("and " + others + " more records at other offsets");
         }
+        ranges.clear();
+        others = 0;
+        return lines;
     }
 }

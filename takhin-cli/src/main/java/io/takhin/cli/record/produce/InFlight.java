@@ -10,12 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unacknowledged batches of one topic. The sender adds and waits; threads reading the streams acknowledge. The lock
+ * Unacknowledged batches of one topic. The sender adds and waits; threads reading the streams acknowledge. Its monitor
  * guards all fields; no foreign code is called while it is held.
  */
 final class InFlight {
@@ -28,8 +27,6 @@ final class InFlight {
     private static final long BYTES_MAX = 32L << 20;
 
     private final Tally tally;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final SortedMap<Long, PendingBatch> batches = new TreeMap<>();
     private final Map<Integer, Integer> perPartition = new HashMap<>();
     private long bytes;
@@ -44,121 +41,73 @@ final class InFlight {
     }
 
     /** A listener for a new stream; the listeners of earlier streams can no longer report a loss. */
-    ProduceStream.Listener listen() {
-        lock.lock();
-        try {
-            current = new Listener();
-            interruption = null;
-            return current;
-        } finally {
-            lock.unlock();
-        }
+    synchronized ProduceStream.Listener listen() {
+        current = new Listener();
+        interruption = null;
+        return current;
     }
 
-    void add(PendingBatch batch) {
-        lock.lock();
-        try {
-            if (batches.isEmpty()) {
-                progressNs = System.nanoTime();
-            }
-            batches.put(batch.ticket(), batch);
-            perPartition.merge(batch.partition(), 1, Integer::sum);
-            bytes += batch.bytes().length;
-        } finally {
-            lock.unlock();
+    synchronized void add(PendingBatch batch) {
+        if (batches.isEmpty()) {
+            progressNs = System.nanoTime();
         }
+        batches.put(batch.ticket(), batch);
+        perPartition.merge(batch.partition(), 1, Integer::sum);
+        bytes += batch.bytes().length;
     }
 
     /** All unacknowledged batches, in sending order. */
-    List<PendingBatch> all() {
-        lock.lock();
-        try {
-            return List.copyOf(batches.values());
-        } finally {
-            lock.unlock();
-        }
+    synchronized List<PendingBatch> all() {
+        return List.copyOf(batches.values());
     }
 
     /** Why the stream must be replaced; returned once. */
-    Optional<AdminError> takeInterruption() {
-        lock.lock();
-        try {
-            var taken = Optional.ofNullable(interruption);
-            interruption = null;
-            return taken;
-        } finally {
-            lock.unlock();
-        }
+    synchronized Optional<AdminError> takeInterruption() {
+        var taken = Optional.ofNullable(interruption);
+        interruption = null;
+        return taken;
     }
 
     /** Why a batch failed permanently, if one did. */
-    Optional<AdminError> refusal() {
-        lock.lock();
-        try {
-            return Optional.ofNullable(refusal);
-        } finally {
-            lock.unlock();
-        }
+    synchronized Optional<AdminError> refusal() {
+        return Optional.ofNullable(refusal);
     }
 
     /** Time of the last acknowledgement, or of the first batch after a pause; see {@link System#nanoTime}. */
-    long progressNs() {
-        lock.lock();
-        try {
-            return progressNs;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long progressNs() {
+        return progressNs;
     }
 
-    boolean isEmpty() {
-        lock.lock();
-        try {
-            return batches.isEmpty();
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isEmpty() {
+        return batches.isEmpty();
     }
 
-    boolean hasRoom(int partition) {
-        lock.lock();
-        try {
-            return perPartition.getOrDefault(partition, 0) < PER_PARTITION_MAX && bytes < BYTES_MAX;
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean hasRoom(int partition) {
+        return perPartition.getOrDefault(partition, 0) < PER_PARTITION_MAX && bytes < BYTES_MAX;
     }
 
     /** Waits until a batch is acknowledged, the stream breaks, or the timeout expires. */
-    void awaitChange(long ns) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long seen = changes;
-            long leftNs = ns;
-            while (seen == changes && interruption == null && leftNs > 0) {
-                leftNs = changed.awaitNanos(leftNs);
-            }
-        } finally {
-            lock.unlock();
+    synchronized void awaitChange(long ns) throws InterruptedException {
+        long seen = changes;
+        long leftNs = ns;
+        long endNs = System.nanoTime() + leftNs;
+        while (seen == changes && interruption == null && leftNs > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            leftNs = endNs - System.nanoTime();
         }
     }
 
     /** Gives up all batches; their outcome remains unknown. */
-    void abandon() {
-        lock.lock();
-        try {
-            batches.values().forEach(batch -> tally.countUnknown(batch.records()));
-            batches.clear();
-            perPartition.clear();
-            bytes = 0;
-        } finally {
-            lock.unlock();
-        }
+    synchronized void abandon() {
+        batches.values().forEach(batch -> tally.countUnknown(batch.records()));
+        batches.clear();
+        perPartition.clear();
+        bytes = 0;
     }
 
     private void announce() {
         changes++;
-        changed.signalAll();
+        notifyAll();
     }
 
     private @Nullable PendingBatch remove(long ticket) {
@@ -175,24 +124,20 @@ final class InFlight {
 
         @Override
         public void acked(ProduceMessage.Acked ack) {
-            lock.lock();
-            try {
+            synchronized (InFlight.this) {
                 var batch = remove(ack.ticket());
                 if (batch != null) {
                     progressNs = System.nanoTime();
                     tally.countAcked(batch, ack.baseOffset());
                 }
                 announce();
-            } finally {
-                lock.unlock();
             }
         }
 
         /** Batches that can be retried stay; producer id and sequence prevent duplicates. */
         @Override
         public void failed(long ticket, AdminError error) {
-            lock.lock();
-            try {
+            synchronized (InFlight.this) {
                 if (error.retryable() || error.applied() == Applied.UNKNOWN) {
                     interrupt(error);
                 } else if (refusal == null) {
@@ -204,19 +149,14 @@ final class InFlight {
                     tally.countFailed(batch.records());
                 }
                 announce();
-            } finally {
-                lock.unlock();
             }
         }
 
         @Override
         public void lost(AdminError error) {
-            lock.lock();
-            try {
+            synchronized (InFlight.this) {
                 interrupt(error);
                 announce();
-            } finally {
-                lock.unlock();
             }
         }
 
