@@ -25,7 +25,6 @@ import java.util.function.Function;
 /**
  * The backup that a command reads, and the time of the wanted state.
  *
- * @param store the objects
  * @param backup the backup of one cluster in it
  * @param secret the key, if the backup is encrypted
  */

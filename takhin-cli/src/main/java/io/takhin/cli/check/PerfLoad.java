@@ -8,7 +8,6 @@ import java.time.Duration;
  * @param rate records per second
  * @param duration duration without the warm-up
  * @param recordBytes size of each value
- * @param partitions number of partitions
  */
 record PerfLoad(int rate, Duration duration, int recordBytes, int partitions) {
 

@@ -69,11 +69,7 @@ sealed interface Condition {
         }
     }
 
-    /**
-     * A number of members is alive.
-     *
-     * @param count the number
-     */
+    /** A number of members is alive. */
     record Members(int count) implements Condition {
         @Override
         public boolean holds(WatchUpdate state) {
@@ -113,11 +109,7 @@ sealed interface Condition {
         }
     }
 
-    /**
-     * A topic exists and all its partitions have leaders.
-     *
-     * @param name its name
-     */
+    /** A topic exists and all its partitions have leaders. */
     record Topic(String name) implements Condition {
         @Override
         public boolean holds(WatchUpdate state) {
@@ -147,11 +139,7 @@ sealed interface Condition {
         }
     }
 
-    /**
-     * A member is alive and has no lag.
-     *
-     * @param nodeId its id
-     */
+    /** A member is alive and has no lag. */
     record CaughtUp(String nodeId) implements Condition {
         @Override
         public boolean holds(WatchUpdate state) {

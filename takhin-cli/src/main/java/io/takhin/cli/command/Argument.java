@@ -8,12 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A positional argument. Only the last argument of a command may repeat.
  *
- * @param <T> type of its value
  * @param label placeholder in the help
  * @param help a line without a full stop
  * @param countMin minimum number of words
  * @param countMax maximum number of words
- * @param completes completion of its words
  * @param reader parses the words; throws an IllegalArgumentException that explains invalid ones
  */
 public record Argument<T>(

@@ -37,20 +37,10 @@ public record Catalogue(List<Group> groups, List<Entry> entries, Function<String
         }
     }
 
-    /**
-     * A word that starts several commands.
-     *
-     * @param name the word
-     * @param summary what its commands do
-     */
+    /** A word that starts several commands. */
     public record Group(String name, String summary) {}
 
-    /**
-     * One command.
-     *
-     * @param name its words
-     * @param section its section in the help
-     */
+    /** One command. */
     public record Entry(String name, Section section) {}
 
     public Command command(Entry entry) {

@@ -51,25 +51,13 @@ public sealed interface Completes {
         };
     }
 
-    /**
-     * A fixed list.
-     *
-     * @param words the candidates
-     */
+    /** A fixed list. */
     record Words(List<String> words) implements Completes {}
 
-    /**
-     * Offsets, and in the REPL also a time in ISO 8601.
-     *
-     * @param words the offsets
-     */
+    /** Offsets, and in the REPL also a time in ISO 8601. */
     record Offsets(List<String> words) implements Completes {}
 
-    /**
-     * Names looked up when completion runs.
-     *
-     * @param kind their kind
-     */
+    /** Names looked up when completion runs. */
     record Live(Kind kind) implements Completes {}
 
     /** Kinds of names. */

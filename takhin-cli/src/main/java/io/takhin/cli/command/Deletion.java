@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param question the confirmation for a reply, which lists what is deleted; empty if that is nothing
  * @param view prints the reply
  * @param item an item in messages, such as "topic"
- * @param <R> the reply
  */
 public record Deletion<R extends Record>(
         Function<Boolean, R> request,

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param arguments positional arguments, in order
  * @param options its own options, in the order of the help
  * @param exits exit codes besides the common ones
- * @param examples example command lines
  * @param output the printed record; empty if it prints none
  */
 public record Description(

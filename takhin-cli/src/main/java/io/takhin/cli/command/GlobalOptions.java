@@ -83,7 +83,6 @@ public final class GlobalOptions {
      * Determines all values.
      *
      * @param given returns the words given for an option, empty if it was not given
-     * @param env the environment
      */
     public static Globals resolve(Function<Option<?>, List<String>> given, Map<String, String> env) {
         read(BOOTSTRAP, given, env); // report invalid addresses even if no connection is opened

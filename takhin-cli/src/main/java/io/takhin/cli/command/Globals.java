@@ -11,9 +11,7 @@ import java.util.Optional;
  * Values of the global options. Precedence: flag, environment, context, default.
  *
  * @param target selects the cluster
- * @param output output form
  * @param timeout deadline of the command, if set
- * @param color when to use colours
  * @param quiet whether to omit notes and progress
  * @param verbose whether to print stack traces
  * @param yes whether to confirm every question
@@ -37,7 +35,6 @@ public record Globals(
     /**
      * An option's value and origin.
      *
-     * @param option name of the option
      * @param value value as written on the command line
      * @param origin the flag or variable, or "default"
      */

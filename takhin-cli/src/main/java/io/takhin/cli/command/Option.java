@@ -9,12 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An option of a command: the source for parser, help, completion and man page.
  *
- * @param <T> type of its value
  * @param names its names, the short one first
  * @param label placeholder of its value in the help, empty for a flag
  * @param help a line without a full stop
  * @param shape whether it has a value and may be repeated
- * @param completes completion of its value
  * @param reader parses the words given, none if the option is absent; throws an IllegalArgumentException that explains
  *     invalid ones
  */

@@ -17,12 +17,7 @@ import java.util.Map;
 /** The command tree in the form that completion scripts need. */
 final class CompletionTree {
 
-    /**
-     * A word and its description.
-     *
-     * @param text the word
-     * @param meaning description
-     */
+    /** A word and its description. */
     record Word(String text, String meaning) {}
 
     /**

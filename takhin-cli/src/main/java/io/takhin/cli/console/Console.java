@@ -10,10 +10,8 @@ import java.util.function.LongSupplier;
 /**
  * The streams, environment and clocks of a command. Commands never use {@link System} directly.
  *
- * @param in standard input
  * @param out standard output, only for data; buffered, so writers flush; writing to a closed pipe fails
  * @param err standard error, for all messages
- * @param env the environment
  * @param attached which streams are terminals
  * @param clock the wall clock
  * @param nanoTime monotonic clock in ns
@@ -27,13 +25,7 @@ public record Console(
         InstantSource clock,
         LongSupplier nanoTime) {
 
-    /**
-     * Which streams are terminals.
-     *
-     * @param in standard input
-     * @param out standard output
-     * @param err standard error
-     */
+    /** Which streams are terminals. */
     public record Attached(boolean in, boolean out, boolean err) {}
 
     /** The same with other input. */

@@ -17,7 +17,6 @@ public sealed interface Block {
     /**
      * A column of a table.
      *
-     * @param heading its name
      * @param kind alignment, and what happens on a narrow terminal
      * @param kept whether a narrow terminal drops it only after all others
      */
@@ -50,7 +49,6 @@ public sealed interface Block {
     /**
      * A name with a value.
      *
-     * @param name what it is
      * @param good colours the value green or red; null for no colour
      */
     record Field(String name, String value, @Nullable Boolean good) {

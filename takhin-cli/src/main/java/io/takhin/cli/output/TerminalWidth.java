@@ -30,12 +30,7 @@ public final class TerminalWidth {
         return columns > 0 ? columns : size().columns();
     }
 
-    /**
-     * The size of a terminal.
-     *
-     * @param rows number of lines
-     * @param columns number of columns
-     */
+    /** The size of a terminal. */
     public record Size(int rows, int columns) {}
 
     /** The current size of the terminal; 24 lines of unlimited width if it is unknown. */

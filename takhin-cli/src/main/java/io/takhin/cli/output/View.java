@@ -6,7 +6,6 @@ import java.util.function.Function;
 /**
  * Defines the output of one type of reply.
  *
- * @param <R> type of the reply
  * @param items items for {@code -o jsonl}, one per line
  * @param names names for {@code -o name}, one per line
  * @param layout layout for {@code -o table} and {@code -o wide}

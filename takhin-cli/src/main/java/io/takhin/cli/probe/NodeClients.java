@@ -47,7 +47,6 @@ public final class NodeClients implements AutoCloseable {
      *
      * @param reply its reply, empty if there is none
      * @param problem why there is no reply, a phrase; empty otherwise
-     * @param <R> type of the reply
      */
     public record Answer<R>(NodeInfo node, Optional<R> reply, String problem) {}
 

@@ -8,11 +8,7 @@ import io.takhin.common.error.AdminError;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Runs nested command lines with the same parser.
- *
- * @param catalogue all commands
- */
+/** Runs nested command lines with the same parser. */
 record CliLines(Catalogue catalogue) implements Lines {
 
     @Override

@@ -100,7 +100,6 @@ public final class Commands {
     /**
      * All commands.
      *
-     * @param clients connect to clusters
      * @param releaseSignals called by a command that handles signals itself from then on
      */
     public static Catalogue all(Clients clients, Runnable releaseSignals) {

@@ -22,7 +22,6 @@ final class Parser {
      * Run a command.
      *
      * @param values parsed values by option and argument
-     * @param globals the global options
      */
     record Run(Command command, Map<Object, Object> values, Globals globals) implements Parsed {}
 

@@ -35,7 +35,6 @@ final class UserPlanner {
      * Creates a planner.
      *
      * @param directory base directory of relative password files
-     * @param env the environment variables
      */
     UserPlanner(AdminClient client, Duration timeout, Path directory, Map<String, String> env, Plan plan) {
         this.client = client;

@@ -13,7 +13,6 @@ import java.util.Optional;
 /**
  * The metrics of all nodes at one time.
  *
- * @param cluster the cluster
  * @param answers the answer of each node, by id
  * @param consumers lag of the consumer groups
  */

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node section of the live view.
  *
- * @param style colours
  * @param width width of the screen in columns
  */
 record NodeRows(Style style, int width) {

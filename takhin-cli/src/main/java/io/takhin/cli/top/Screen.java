@@ -16,7 +16,6 @@ import java.util.Optional;
 /**
  * Lays out the live view as lines for a given screen size, without access to a terminal.
  *
- * @param style colours
  * @param glyphs characters for bars and sparklines
  */
 record Screen(Style style, Glyphs glyphs) {
@@ -41,8 +40,6 @@ record Screen(Style style, Glyphs glyphs) {
      *
      * @param view the latest view, if there is one
      * @param problem why the latest reading failed, empty if it did not
-     * @param history earlier views
-     * @param settings the user's choices
      */
     record Content(Optional<TopView> view, String problem, History history, Settings settings) {}
 

@@ -6,12 +6,9 @@ import java.util.Locale;
 /**
  * The user's choices in the live view.
  *
- * @param sort sort key of topics
- * @param reversed whether the order is reversed
  * @param filter show only topics whose name contains this
  * @param typing whether the filter is being edited
  * @param internal whether internal topics are shown
- * @param paused whether updates are paused
  * @param help whether the list of keys is shown
  * @param skipped number of topics scrolled past
  * @param interval time between readings

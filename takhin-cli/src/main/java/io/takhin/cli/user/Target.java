@@ -32,7 +32,6 @@ public final class Target {
      * The selected cluster.
      *
      * @param bootstrap its addresses, HOST:PORT separated by commas
-     * @param bootstrapOrigin origin of the addresses
      * @param context the context, if one applies
      * @param contextOrigin origin of its name, empty without a context
      */

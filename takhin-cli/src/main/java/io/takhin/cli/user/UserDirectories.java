@@ -7,8 +7,6 @@ import java.util.Optional;
 /**
  * Locations of the user's files by the XDG base directory specification. A location is empty if neither its variable
  * nor HOME is an absolute path; the directories may not exist.
- *
- * @param env the environment
  */
 public record UserDirectories(Map<String, String> env) {
 

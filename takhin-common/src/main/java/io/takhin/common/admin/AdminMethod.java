@@ -5,11 +5,7 @@ package io.takhin.common.admin;
  * 200, or by an {@link io.takhin.common.error.AdminError} with another status. Read-only methods also answer
  * {@code GET}, as if the request were empty.
  *
- * @param <Q> the request
- * @param <R> the reply
  * @param name its name, {@code noun.verb}
- * @param request the request's record
- * @param reply the reply's record
  * @param kind whether it changes anything
  * @param summary one sentence for the reference
  */

@@ -54,7 +54,6 @@ public final class BackupCheck {
      *
      * @param objects number of objects that were read
      * @param bytes their size
-     * @param problems number of problems
      * @param listed the first problems
      */
     public record Result(long objects, long bytes, long problems, List<Problem> listed) {}

@@ -28,7 +28,6 @@ public final class RecordObject {
     /**
      * A part of an object.
      *
-     * @param range its records
      * @param batches their batches in Kafka's format 2. A batch can begin before the range, or after it if records were
      *     compacted
      */

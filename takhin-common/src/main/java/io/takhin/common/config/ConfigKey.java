@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A configuration key.
  *
  * @param name its name within the section
- * @param type its Java type
  * @param setting its default and bounds
- * @param doc what it is
  */
 public record ConfigKey(String section, String name, Type type, Setting setting, String doc) {
 

@@ -3,7 +3,6 @@ package io.takhin.common.config;
 /**
  * A problem in a configuration.
  *
- * @param origin where the value was set
  * @param path the key
  * @param problem what is wrong, with the invalid value
  */

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The sources of a configuration. Later ones override earlier ones: defaults, {@code --dev}, file, environment, flags.
  *
- * @param file the file, if there is one
  * @param dev whether the defaults of {@code --dev} apply
  * @param flags flags by name with their dashes, of those in {@link #FLAGS}
  * @param environment all variables; {@code TAKHIN_*} of a section are read

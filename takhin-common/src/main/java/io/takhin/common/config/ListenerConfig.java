@@ -5,15 +5,6 @@ import java.util.List;
 /**
  * Settings of one Kafka listener. The listeners in {@code kafka.listeners} have the same keys and defaults as section
  * {@code kafka} itself.
- *
- * @param listen listen address for Kafka clients
- * @param advertised address that clients connect to, HOST:PORT; empty for the listen address
- * @param protocol security of connections
- * @param tlsCertificateFile PEM file with this node's certificate and its chain
- * @param tlsKeyFile PEM file with its private key
- * @param tlsClientAuth use of client certificates
- * @param tlsClientCaFile PEM file with the authorities that sign client certificates
- * @param saslUsersFile users of this node for all mechanisms
  */
 public record ListenerConfig(
         HostPort listen,

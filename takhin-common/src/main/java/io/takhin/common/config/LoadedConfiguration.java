@@ -5,7 +5,6 @@ import java.util.List;
 /**
  * A configuration with the origin of each value.
  *
- * @param configuration the values
  * @param values each key's value as text, with its origin, in the order of the reference
  */
 public record LoadedConfiguration(Configuration configuration, List<Value> values) {
@@ -15,11 +14,6 @@ public record LoadedConfiguration(Configuration configuration, List<Value> value
         values = List.copyOf(values);
     }
 
-    /**
-     * A value.
-     *
-     * @param text the value as text
-     * @param origin where it comes from
-     */
+    /** A value. */
     public record Value(ConfigKey key, String text, Origin origin) {}
 }

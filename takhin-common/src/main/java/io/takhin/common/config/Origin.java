@@ -3,7 +3,6 @@ package io.takhin.common.config;
 /**
  * The origin of a value.
  *
- * @param kind what kind of location
  * @param location which: the flag, the variable, or the file with the line; empty for defaults
  */
 public record Origin(Kind kind, String location) {

@@ -9,7 +9,6 @@ public final class JsonFormatException extends RuntimeException {
      * Reports a position and a problem.
      *
      * @param path the location, as {@code $.topics[2].name}
-     * @param problem what is wrong there
      */
     public JsonFormatException(String path, String problem) {
         super(path + ": " + problem);

@@ -9,7 +9,6 @@ import java.time.format.DateTimeParseException;
  * the end), {@code @timestamp} (the first record at or after a time: milliseconds since the epoch, or ISO 8601 with a
  * zone).
  *
- * @param kind which of the forms
  * @param value the offset, the distance from the end, or the time in ms since the epoch; 0 for start and end
  */
 public record OffsetSpec(Kind kind, long value) implements TextForm {

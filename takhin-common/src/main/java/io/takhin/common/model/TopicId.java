@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * The unique id of a topic: 128 random bits that are never reused, not even for a new topic of the same name (KIP-516).
  *
  * <p>Its text form is the 22 characters of unpadded URL-safe base64, as Kafka's tools print it.
- *
- * @param mostSignificantBits the first 64 bits
- * @param leastSignificantBits the last 64 bits
  */
 public record TopicId(long mostSignificantBits, long leastSignificantBits) implements Comparable<TopicId>, TextForm {
 

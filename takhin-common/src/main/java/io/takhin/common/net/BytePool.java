@@ -40,8 +40,6 @@ public final class BytePool {
      * The state of a pool.
      *
      * @param name the pool's name, in kebab-case
-     * @param usedBytes reserved bytes
-     * @param bytesMax its size in bytes
      * @param refusals the number of failed reservations since the start
      */
     public record Usage(String name, long usedBytes, long bytesMax, long refusals) {}

@@ -45,8 +45,6 @@ public final class ConnectionSlots<S> {
     /**
      * Creates limits.
      *
-     * @param max maximum number of connections
-     * @param perAddressMax maximum number of connections from one address
      * @param newShared creates what connections from a new address have in common
      */
     public ConnectionSlots(int max, int perAddressMax, Supplier<S> newShared) {

@@ -1,9 +1,4 @@
 package io.takhin.common.store;
 
-/**
- * An object in a list.
- *
- * @param key its key
- * @param bytes its size
- */
+/** An object in a list. */
 public record StoredObject(String key, long bytes) {}

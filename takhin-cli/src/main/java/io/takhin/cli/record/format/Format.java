@@ -10,7 +10,6 @@ import java.util.Set;
 /**
  * A record format, such as {@code %k\t%v\n}.
  *
- * @param text source text
  * @param parts in order; literals are never adjacent
  */
 public record Format(String text, List<Part> parts) {

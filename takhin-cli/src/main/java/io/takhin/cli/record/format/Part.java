@@ -72,19 +72,10 @@ public sealed interface Part {
      */
     record Literal(byte[] bytes) implements Part {}
 
-    /**
-     * A field with bytes.
-     *
-     * @param content the field
-     */
+    /** A field with bytes. */
     record Bytes(Content content, Encoding encoding) implements Part {}
 
-    /**
-     * A numeric field.
-     *
-     * @param quantity the field
-     * @param form its encoding
-     */
+    /** A numeric field. */
     record Numeral(Quantity quantity, NumberForm form) implements Part {}
 
     /**

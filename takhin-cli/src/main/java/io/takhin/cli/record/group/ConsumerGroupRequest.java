@@ -8,8 +8,6 @@ import java.util.Optional;
 /**
  * What a member of a consumer group reads, and when it stops.
  *
- * @param group name of the group
- * @param topics names of the topics
  * @param kafka addresses of Kafka listeners, HOST:PORT
  * @param security configs of Kafka's client for TLS and the login
  * @param fromEnd whether a group without committed offsets starts at the end

@@ -16,7 +16,6 @@ final class DeliverySettings {
      * Creates the settings.
      *
      * @param durable whether to wait for replicated acknowledgements
-     * @param codec compression of batches
      * @param ackTimeout longest time without an acknowledgement
      */
     DeliverySettings(boolean durable, Codec codec, Duration ackTimeout) {

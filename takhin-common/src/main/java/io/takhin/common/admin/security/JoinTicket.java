@@ -8,8 +8,6 @@ import java.util.List;
 /**
  * The token that {@code takhin security join-token} prints: everything that one new node needs to join.
  *
- * @param id the token's id
- * @param secret its secret part
  * @param authorityHash SHA-256 of the cluster's certificate authority, hexadecimal: the new node trusts no other
  * @param members admin addresses of members, each HOST:PORT
  */
