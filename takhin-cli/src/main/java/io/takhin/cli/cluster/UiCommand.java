@@ -6,7 +6,6 @@ import io.takhin.cli.command.Description;
 import io.takhin.cli.command.Globals;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.console.Console;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.AdminMethods;
@@ -16,13 +15,12 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code ui}. */
 public record UiCommand(Clients clients) implements Command {
 
     private static final View<Page> VIEW =
-            View.of(page -> List.of(page.url()), (page, wide) -> List.of(new Block.Line(page.url())));
+            View.line(Page::url, Page::url);
 
     @Doc("The page of the cluster for browsers.")
     record Page(@Doc("Its address.") String url) {}

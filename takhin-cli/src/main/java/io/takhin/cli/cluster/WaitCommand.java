@@ -7,7 +7,6 @@ import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.Pause;
@@ -33,9 +32,7 @@ public record WaitCommand(Clients clients) implements Command {
             new Completes.Words(List.of("ready", "leader", "members=", "in-sync", "topic=", "caught-up=")),
             word -> Map.entry(word, Condition.parse(word)));
 
-    private static final View<WaitResult> VIEW = View.of(
-            result -> List.of(result.condition()),
-            (result, wide) -> List.of(new Block.Line(result.condition() + ": " + result.observed())));
+    private static final View<WaitResult> VIEW = View.line(WaitResult::condition, result -> result.condition() + ": " + result.observed());
 
     /** State of the wait; used only by the command's thread. After two seconds each change is printed. */
     private static final class Progress {

@@ -76,11 +76,11 @@ record NodeRows(Style style, int width) {
         }
     }
 
-    private static String state(Node node) {
+    static String state(Node node) {
         return !node.reachable() ? "down" : node.ready() ? "ready" : "starting";
     }
 
-    private static String up(Node node, String text) {
+    static String up(Node node, String text) {
         return node.reachable() ? text : "-";
     }
 

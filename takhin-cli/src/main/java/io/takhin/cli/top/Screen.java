@@ -3,6 +3,7 @@ package io.takhin.cli.top;
 import io.takhin.cli.console.Style;
 import io.takhin.cli.output.Glyphs;
 import io.takhin.cli.output.ShortNumbers;
+import io.takhin.cli.output.Text;
 import io.takhin.cli.top.TopView.Topic;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -89,7 +90,7 @@ record Screen(Style style, Glyphs glyphs) {
 
     private void header(List<String> lines, TopView view, Content content, int width) {
         var settings = content.settings();
-        var state = settings.paused() ? "paused" : "every " + seconds(settings);
+        var state = settings.paused() ? "paused" : "every " + Text.duration(settings.interval());
         lines.add(new ScreenLine()
                 .add("takhin top", style::bold)
                 .add("  " + view.clusterId())
@@ -124,11 +125,6 @@ record Screen(Style style, Glyphs glyphs) {
                         NodeRows.time(traffic, traffic.commitP999Us()),
                         NodeRows.time(traffic, traffic.commitMaxUs())))
                 .clipped(width));
-    }
-
-    private static String seconds(Settings settings) {
-        long ms = settings.interval().toMillis();
-        return ms % 1000 == 0 ? ms / 1000 + "s" : ms + "ms";
     }
 
     private ScreenLine summary(TopView view) {

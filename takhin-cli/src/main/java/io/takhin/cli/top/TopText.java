@@ -1,5 +1,9 @@
 package io.takhin.cli.top;
 
+import static io.takhin.cli.top.NodeRows.lag;
+import static io.takhin.cli.top.NodeRows.time;
+import static io.takhin.cli.top.NodeRows.up;
+
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Block.Field;
 import io.takhin.cli.output.ShortNumbers;
@@ -11,16 +15,15 @@ import io.takhin.cli.top.TopView.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Output of {@code top --once}. */
 final class TopText {
 
     private static final Table<Node> NODES = new Table<Node>()
             .left("NODE", Node::id)
-            .left("STATE", node -> !node.reachable() ? "down" : node.ready() ? "ready" : "starting")
+            .left("STATE", NodeRows::state)
             .right("LEADS", node -> up(node, Integer.toString(node.leads())))
-            .right("LAG", node -> number(node.lagEntries()))
+            .right("LAG", node -> lag(node.lagEntries()))
             .right("IN/s", node -> up(node, ShortNumbers.number(node.traffic().bytesInPerSecond())))
             .right("OUT/s", node -> up(node, ShortNumbers.number(node.traffic().bytesOutPerSecond())))
             .right("P99", node -> time(node.traffic(), node.traffic().commitP99Us()))
@@ -45,7 +48,7 @@ final class TopText {
             .wideRight("REQ/s", topic -> ShortNumbers.number(topic.requestsPerSecond()))
             .right("ERR/s", topic -> ShortNumbers.number(topic.errorsPerSecond()))
             .right("SIZE", topic -> ShortNumbers.number(topic.sizeBytes()))
-            .right("LAG", topic -> number(topic.lag()));
+            .right("LAG", topic -> lag(topic.lag()));
 
     private static final Table<Group> GROUPS = new Table<Group>()
             .left("GROUP", Group::name)
@@ -99,17 +102,5 @@ final class TopText {
             blocks.add(TOPICS.grid(topics, wide));
         }
         return blocks;
-    }
-
-    private static String up(Node node, String text) {
-        return node.reachable() ? text : "-";
-    }
-
-    private static String time(TopView.Traffic traffic, long us) {
-        return traffic.commits() == 0 ? "-" : ShortNumbers.us(us);
-    }
-
-    private static String number(@Nullable Long value) {
-        return value == null ? "-" : ShortNumbers.number(value);
     }
 }
