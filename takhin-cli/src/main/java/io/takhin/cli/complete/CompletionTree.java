@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The command tree in the form that completion scripts need. */
-final class CompletionTree {
+record CompletionTree(Catalogue catalogue) {
 
     /** A word and its description. */
     record Word(String text, String meaning) {}
@@ -26,12 +26,6 @@ final class CompletionTree {
      * @param kind kind of the value, see {@link #kind}
      */
     record Value(List<String> names, String kind) {}
-
-    private final Catalogue catalogue;
-
-    CompletionTree(Catalogue catalogue) {
-        this.catalogue = catalogue;
-    }
 
     /** For each prefix of a command, the words that can follow. */
     Map<String, Collection<Word>> words() {

@@ -10,16 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** Asks the user. Without a terminal the answer is no. */
-public final class Prompt {
+public record Prompt(Console console) {
 
     private static final int ANSWER_BYTES_MAX = 1024;
-
-    private final Console console;
-
-    /** Asks on this console. */
-    public Prompt(Console console) {
-        this.console = console;
-    }
 
     /**
      * Asks for confirmation; the default is No.

@@ -8,26 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/** Prints replies in every form. All data except records is written here. */
-public final class Renderer {
-
-    private final OutputStream out;
-    private final Style style;
-    private final IntSupplier columns;
-    private final boolean terminal;
-
-    /**
-     * Prints to a stream.
-     *
-     * @param columns width into which {@code -o table} fits its tables
-     * @param terminal whether the stream is a terminal: {@code -o name} escapes control characters, raw elsewhere
-     */
-    public Renderer(OutputStream out, Style style, IntSupplier columns, boolean terminal) {
-        this.out = out;
-        this.style = style;
-        this.columns = columns;
-        this.terminal = terminal;
-    }
+/**
+ * Prints replies in every form. All data except records is written here.
+ *
+ * @param columns width into which {@code -o table} fits its tables
+ * @param terminal whether the stream is a terminal: {@code -o name} escapes control characters, raw elsewhere
+ */
+public record Renderer(OutputStream out, Style style, IntSupplier columns, boolean terminal) {
 
     /** Prints a reply and flushes. */
     public <R extends Record> void print(OutputForm form, View<R> view, R reply) throws IOException {

@@ -7,21 +7,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/** Lays out blocks as lines: two spaces between columns, no trailing spaces. */
-final class TextLayout {
+/**
+ * Lays out blocks as lines: two spaces between columns, no trailing spaces.
+ *
+ * @param columns the width into which tables are fitted; asked for only if a table is wide
+ */
+record TextLayout(Style style, IntSupplier columns) {
 
     private static final String GAP = "  ";
 
     private static final int TEXT_WIDTH_MIN = 16;
-
-    private final Style style;
-    private final IntSupplier columns;
-
-    /** Fits tables into this number of columns, which is asked for only if a table is wide. */
-    TextLayout(Style style, IntSupplier columns) {
-        this.style = style;
-        this.columns = columns;
-    }
 
     List<String> lines(List<Block> blocks) {
         var lines = new ArrayList<String>();

@@ -10,15 +10,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 
 /** Prints an error as one line: the problem, its effect if that is in doubt, and the next step. */
-final class ErrorReport {
-
-    private final PrintStream err;
-    private final Style style;
-
-    ErrorReport(PrintStream err, Style style) {
-        this.err = err;
-        this.style = style;
-    }
+record ErrorReport(PrintStream err, Style style) {
 
     void print(AdminError error, OutputForm form) {
         switch (form) {

@@ -13,20 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The help of the program, a group or a command, formatted for 80 columns. */
-final class HelpText {
+record HelpText(Catalogue catalogue, Style style) {
 
     private static final int WIDTH = 80;
     private static final int COLUMN_MAX = 34;
 
-    private final Catalogue catalogue;
-    private final Style style;
-
     private record Row(String left, String right) {}
-
-    HelpText(Catalogue catalogue, Style style) {
-        this.catalogue = catalogue;
-        this.style = style;
-    }
 
     /**
      * The help for a command or group; without words, for the program.

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Explains invalid command lines and suggests corrections. */
-final class ParseErrors {
+record ParseErrors(Catalogue catalogue) {
 
     private static final int ELSEWHERE_MAX = 3;
 
@@ -32,12 +32,6 @@ final class ParseErrors {
             Map.entry("new", List.of("create", "add")),
             Map.entry("edit", List.of("alter")),
             Map.entry("set", List.of("alter", "use")));
-
-    private final Catalogue catalogue;
-
-    ParseErrors(Catalogue catalogue) {
-        this.catalogue = catalogue;
-    }
 
     /** Translates an error of picocli. */
     TakhinException translated(CommandLine.ParameterException e) {

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Parses command lines. Abbreviations are not accepted, so a new name can't change the meaning of an old script. */
-final class Parser {
+record Parser(Catalogue catalogue, Map<String, String> env) {
 
     /** The result of parsing. */
     sealed interface Parsed {}
@@ -31,14 +31,6 @@ final class Parser {
      * @param path the command or group, empty for the program
      */
     record Help(List<String> path) implements Parsed {}
-
-    private final Catalogue catalogue;
-    private final Map<String, String> env;
-
-    Parser(Catalogue catalogue, Map<String, String> env) {
-        this.catalogue = catalogue;
-        this.env = env;
-    }
 
     /**
      * Parses a command line.

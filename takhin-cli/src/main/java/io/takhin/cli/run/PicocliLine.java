@@ -12,13 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
 /** Parses any command line with picocli. */
-final class PicocliLine {
-
-    private final Catalogue catalogue;
-
-    PicocliLine(Catalogue catalogue) {
-        this.catalogue = catalogue;
-    }
+record PicocliLine(Catalogue catalogue) {
 
     /**
      * A parsed line.

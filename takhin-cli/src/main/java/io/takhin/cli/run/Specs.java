@@ -17,15 +17,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * Builds picocli's model of the commands. If the line starts with a command, only that one is built: the complete model
  * would take longer than the rest of a command's start.
  */
-final class Specs {
+record Specs(Catalogue catalogue) {
 
     private static final int PATH_WORDS_MAX = 2;
-
-    private final Catalogue catalogue;
-
-    Specs(Catalogue catalogue) {
-        this.catalogue = catalogue;
-    }
 
     /** A parser that includes at least the command at the start of these words. */
     CommandLine commandLine(List<String> words) {

@@ -13,15 +13,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Asks each node for the clients that sent it requests without a login. */
-final class AnonymousClientQuery {
+record AnonymousClientQuery(Clients clients) {
 
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(5);
-
-    private final Clients clients;
-
-    AnonymousClientQuery(Clients clients) {
-        this.clients = clients;
-    }
 
     /** The clients of all nodes, by address. Names the nodes that did not answer on standard error. */
     List<Client> ask(Invocation invocation) throws InterruptedException {

@@ -8,15 +8,7 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 
 /** Highlights the first invalid word of the line in red while it is typed. */
-final class LineHighlighter implements Highlighter {
-
-    private final Suggestions suggestions;
-    private final boolean colored;
-
-    LineHighlighter(Suggestions suggestions, boolean colored) {
-        this.suggestions = suggestions;
-        this.colored = colored;
-    }
+record LineHighlighter(Suggestions suggestions, boolean colored) implements Highlighter {
 
     @Override
     public AttributedString highlight(LineReader reader, String buffer) {

@@ -17,17 +17,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Names for completion in the REPL: names seen in replies, contexts and files. Lookup errors give no names. */
-final class LiveNames implements Suggestions.Names {
+/**
+ * Names for completion in the REPL: names seen in replies, contexts and files. Lookup errors give no names.
+ *
+ * @param target the cluster that commands use by default
+ */
+record LiveNames(Supplier<Target> target) implements Suggestions.Names {
 
     private static final int FILES_MAX = 1000;
-
-    private final Supplier<Target> target;
-
-    /** Names of the cluster that commands use by default. */
-    LiveNames(Supplier<Target> target) {
-        this.target = target;
-    }
 
     @Override
     public List<String> of(Completes.Kind kind, String prefix) {

@@ -8,15 +8,7 @@ import java.util.Map;
 import org.jline.terminal.Size;
 
 /** Shows output longer than the screen page by page, with PAGER or less. */
-final class Pager {
-
-    private final Map<String, String> env;
-    private final OutputStream out;
-
-    Pager(Map<String, String> env, OutputStream out) {
-        this.env = env;
-        this.out = out;
-    }
+record Pager(Map<String, String> env, OutputStream out) {
 
     /** Shows the output in the pager, or prints it if it fits the screen or there is no pager. */
     void show(ByteArrayOutputStream output, Size screen) throws IOException, InterruptedException {

@@ -7,19 +7,11 @@ import io.takhin.common.error.TakhinException;
 import java.util.function.Supplier;
 
 /** The prompt of the REPL: the cluster's name in the colour of its health. It takes at most a third of the line. */
-final class PromptText {
+record PromptText(Supplier<Globals> globals, Style style) {
 
     private static final String END = "> ";
     private static final int SHARE = 3;
     private static final int NAME_MIN = 6;
-
-    private final Supplier<Globals> globals;
-    private final Style style;
-
-    PromptText(Supplier<Globals> globals, Style style) {
-        this.globals = globals;
-        this.style = style;
-    }
 
     /**
      * Formats the prompt.

@@ -12,28 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs command lines sequentially. Used by one thread. */
-final class Session {
+/**
+ * Runs command lines sequentially. Used by one thread.
+ *
+ * @param env the environment, which contains the options of the surrounding command
+ */
+record Session(Lines lines, Map<String, String> env) {
 
     /** Commands that need the whole process, or would never end. */
     private static final Set<String> REFUSED = Set.of("repl", "batch", "serve");
-
-    private final Lines lines;
-    private final Map<String, String> env;
-
-    /** Runs lines in this environment, which contains the options of the surrounding command. */
-    Session(Lines lines, Map<String, String> env) {
-        this.lines = lines;
-        this.env = env;
-    }
-
-    Lines lines() {
-        return lines;
-    }
-
-    Map<String, String> env() {
-        return env;
-    }
 
     /** Checks a line without running it; empty if it is valid. */
     Optional<AdminError> problem(List<String> words, Console console) {

@@ -7,17 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs shell scripts with {@code sh} on the user's terminal. */
-final class ShellProcess {
+record ShellProcess(Map<String, String> env) {
 
     /** Runs a takhin command that writes to this stream. */
     interface Source {
         ExitCode run(OutputStream out) throws IOException, InterruptedException;
-    }
-
-    private final Map<String, String> env;
-
-    ShellProcess(Map<String, String> env) {
-        this.env = env;
     }
 
     /** Runs a script and waits for it; returns its exit status. */

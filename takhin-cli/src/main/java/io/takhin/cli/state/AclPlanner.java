@@ -14,17 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 
 /** Plans the change of the access control list, which takes a single request. */
-final class AclPlanner {
-
-    private final AdminClient client;
-    private final Duration timeout;
-    private final Plan plan;
-
-    AclPlanner(AdminClient client, Duration timeout, Plan plan) {
-        this.client = client;
-        this.timeout = timeout;
-        this.plan = plan;
-    }
+record AclPlanner(AdminClient client, Duration timeout, Plan plan) {
 
     /** Adds the steps to this list. */
     void plan(List<ClusterState.AclEntry> entries) {

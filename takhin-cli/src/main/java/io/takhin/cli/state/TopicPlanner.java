@@ -28,17 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Plans changes of topics. */
-final class TopicPlanner {
-
-    private final AdminClient client;
-    private final Duration timeout;
-    private final Plan plan;
-
-    TopicPlanner(AdminClient client, Duration timeout, Plan plan) {
-        this.client = client;
-        this.timeout = timeout;
-        this.plan = plan;
-    }
+record TopicPlanner(AdminClient client, Duration timeout, Plan plan) {
 
     /** Adds the steps to these topics. */
     void plan(List<ClusterState.Topic> wanted) {

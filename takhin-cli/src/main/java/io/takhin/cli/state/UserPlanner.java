@@ -22,27 +22,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Plans changes of users. Passwords are read from files and variables, and are never part of a change's text. */
-final class UserPlanner {
-
-    private final AdminClient client;
-    private final Duration timeout;
-    private final Path directory;
-    private final Map<String, String> env;
-    private final Plan plan;
-
-    /**
-     * Creates a planner.
-     *
-     * @param directory base directory of relative password files
-     */
-    UserPlanner(AdminClient client, Duration timeout, Path directory, Map<String, String> env, Plan plan) {
-        this.client = client;
-        this.timeout = timeout;
-        this.directory = directory;
-        this.env = env;
-        this.plan = plan;
-    }
+/**
+ * Plans changes of users. Passwords are read from files and variables, and are never part of a change's text.
+ *
+ * @param directory base directory of relative password files
+ */
+record UserPlanner(AdminClient client, Duration timeout, Path directory, Map<String, String> env, Plan plan) {
 
     /** Adds the steps to these users. */
     void plan(List<ClusterState.User> wanted) throws IOException {

@@ -16,17 +16,9 @@ import java.util.Map;
  * Decodes keys and values with a schema registry before another writer gets them. Other bytes are left unchanged. Keys
  * are often numbers, which can start like the prefix of a schema: those whose schema does not exist are left unchanged.
  */
-final class DecodingWriter implements RecordWriter {
+record DecodingWriter(RecordWriter writer, SchemaDecoder decoder) implements RecordWriter {
 
     private static final String LOGIN = "TAKHIN_SCHEMA_REGISTRY_LOGIN";
-
-    private final RecordWriter writer;
-    private final SchemaDecoder decoder;
-
-    DecodingWriter(RecordWriter writer, SchemaDecoder decoder) {
-        this.writer = writer;
-        this.decoder = decoder;
-    }
 
     static DecodingWriter of(RecordWriter writer, URI registry, Map<String, String> env) {
         return new DecodingWriter(writer, SchemaDecoders.load().of(registry, env.get(LOGIN)));
