@@ -15,6 +15,7 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.FailedLogDirectories;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
+import io.takhin.daemon.storage.log.KafkaPartitionLog.Checkpoints;
 import io.takhin.daemon.storage.log.LogAppender;
 import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.LogProducers;
@@ -63,6 +64,7 @@ public final class KafkaLogStore implements LogStore {
 
     private final StorageOptions options;
     private final KafkaTopicConfigRules rules;
+    private final LogFactory factory;
     private final LogScheduler scheduler = new LogScheduler("log", 2);
     private final LogScheduler cleanerThread = new LogScheduler("log-cleaner", 1);
     private final TrashDirectory trash;
@@ -88,12 +90,23 @@ public final class KafkaLogStore implements LogStore {
 
     /** Creates a store with the given clock and any number of producers. */
     public KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
-        this(options, rules, new ProducerLimit(new StateLimit("producer-state", Long.MAX_VALUE)), time);
+        this(options, rules, time, KafkaPartitionLog::new);
+    }
+
+    /** Creates a store with any number of producers, whose logs {@code factory} creates. */
+    KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, Time time, LogFactory factory) {
+        this(options, rules, new ProducerLimit(new StateLimit("producer-state", Long.MAX_VALUE)), time, factory);
     }
 
     KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit limit, Time time) {
+        this(options, rules, limit, time, KafkaPartitionLog::new);
+    }
+
+    private KafkaLogStore(
+            StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit limit, Time time, LogFactory factory) {
         this.options = options;
         this.rules = rules;
+        this.factory = factory;
         this.trash = new TrashDirectory(options.directory(), scheduler, time);
         this.opener = new LogOpener(options, rules, time, new FailedLogDirectories());
         var producers = new LogProducers(limit, options.producerIdExpiry());
@@ -108,6 +121,12 @@ public final class KafkaLogStore implements LogStore {
     @Override
     public boolean hasLogs() throws IOException {
         return OrphanedLogs.anyIn(options.directory());
+    }
+
+    /** Creates the log of a partition whose files are open. */
+    @FunctionalInterface
+    interface LogFactory {
+        KafkaPartitionLog create(PartitionId id, LogOpener.Opened opened, LogAppender appender, Checkpoints store);
     }
 
     /** Handles a log that can't be opened. May throw to abort. */
@@ -190,7 +209,7 @@ public final class KafkaLogStore implements LogStore {
 
     private void open(TopicState topic, PartitionId partition, LastShutdown lastRun) throws IOException {
         var opened = opener.open(topic, partition, lastRun, scheduler);
-        logs.put(partition, new KafkaPartitionLog(partition, opened, appender, maintenance));
+        logs.put(partition, factory.create(partition, opened, appender, maintenance));
     }
 
     /** See {@link ReplicaStore#forEach}. */

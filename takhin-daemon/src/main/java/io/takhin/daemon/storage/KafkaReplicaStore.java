@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage;
 
+
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -50,7 +51,6 @@ public final class KafkaReplicaStore implements ReplicaStore {
 
     private final KafkaLogStore store;
     private final KafkaTopicConfigRules rules;
-    private final ReplicaValidator validator;
     private final ConcurrentMap<TopicId, Map<String, String>> requestedConfigs = new ConcurrentHashMap<>();
 
     /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
@@ -69,6 +69,7 @@ public final class KafkaReplicaStore implements ReplicaStore {
     }
 
     private KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Duration producerExpiry, Time time) {
+        var validator = new ReplicaValidator(options.decompressedBytesMax(), time);
         this.store = new KafkaLogStore(
                 new StorageOptions(
                         options.directory(),
@@ -82,9 +83,10 @@ public final class KafkaReplicaStore implements ReplicaStore {
                         options.decompressedBytesMax(),
                         options.scrubBytesPerSecond()),
                 rules,
-                time);
+                time,
+                (id, opened, appender, checkpoints) -> new KafkaReplicaLog(
+                        id, opened, appender, checkpoints, validator, () -> requestedConfig(id.topicId())));
         this.rules = rules;
-        this.validator = new ReplicaValidator(options.decompressedBytesMax(), time);
     }
 
     @Override
@@ -106,9 +108,7 @@ public final class KafkaReplicaStore implements ReplicaStore {
 
     @Override
     public Optional<ReplicaLog> replica(PartitionId partition) {
-        return store.log(partition)
-                .map(log -> new KafkaReplicaLog(
-                        (KafkaPartitionLog) log, validator, () -> requestedConfig(partition.topicId())));
+        return store.log(partition).map(ReplicaLog.class::cast);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class KafkaReplicaStore implements ReplicaStore {
 
     @Override
     public Optional<PartitionLog> log(PartitionId partition) {
-        return replica(partition).map(log -> log);
+        return store.log(partition);
     }
 
     @Override

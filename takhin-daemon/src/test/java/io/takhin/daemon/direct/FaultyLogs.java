@@ -5,7 +5,6 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.port.log.ForwardingPartitionLog;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;

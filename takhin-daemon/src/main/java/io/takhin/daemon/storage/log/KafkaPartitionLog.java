@@ -33,7 +33,7 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
  * <p>After opening, the high watermark is the start offset; the owner of the log knows what is committed and advances
  * it. Calling threads must not be interrupted: Java closes a file when an interrupted thread accesses it.
  */
-public final class KafkaPartitionLog implements PartitionLog {
+public sealed class KafkaPartitionLog implements PartitionLog permits KafkaReplicaLog {
 
     private final PartitionId id;
     private final UnifiedLog log;
@@ -185,11 +185,6 @@ public final class KafkaPartitionLog implements PartitionLog {
         }
         checkpoints.startOffsetMoved(id, log.logStartOffset());
         return Outcome.done(log.logStartOffset());
-    }
-
-    /** Whether offsets are missing, or may be soon because the topic is compacted. */
-    boolean mayHaveGaps() {
-        return !verifier.gapless() || log.config().compact;
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.common.model.PartitionId;
+
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.port.log.ForwardingPartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.KafkaReplicaStore;
 import io.takhin.daemon.storage.verify.PartitionDirectory;
@@ -20,20 +21,23 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
-import org.apache.kafka.storage.internals.log.UnifiedLog;
 
 /** The partition log of a replica. */
-public final class KafkaReplicaLog extends ForwardingPartitionLog implements ReplicaLog {
+public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaLog {
 
-    private final KafkaPartitionLog log;
     private final ReplicaValidator validator;
 
     /** The topic's configs including retention, which {@link KafkaReplicaStore} disables in the log itself. */
     private final Supplier<LogConfig> requestedConfig;
 
-    public KafkaReplicaLog(KafkaPartitionLog log, ReplicaValidator validator, Supplier<LogConfig> requestedConfig) {
-        super(log);
-        this.log = log;
+    public KafkaReplicaLog(
+            PartitionId id,
+            LogOpener.Opened opened,
+            LogAppender appender,
+            Checkpoints checkpoints,
+            ReplicaValidator validator,
+            Supplier<LogConfig> requestedConfig) {
+        super(id, opened, appender, checkpoints);
         this.validator = validator;
         this.requestedConfig = requestedConfig;
     }
@@ -66,11 +70,11 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
             return;
         }
         try {
-            log.changes().withMaintenanceLock(() -> {
+            changes().withMaintenanceLock(() -> {
                 unified().maybeIncrementLogStartOffset(startOffset, LogStartOffsetIncrementReason.ClientRecordDeletion);
                 // Retention is disabled in the log, so this deletes only segments before the start offset.
                 unified().deleteOldSegments();
-                log.verifier().segmentsDeleted();
+                verifier().segmentsDeleted();
             });
         } catch (KafkaException e) {
             throw failed("trim to offset " + startOffset, e);
@@ -81,11 +85,11 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
     public void revertTo(long endOffset) throws IOException {
         try {
             if (endOffset < unified().logStartOffset()) {
-                log.changes().truncate(0, () -> unified().truncateFullyAndStartAt(endOffset, Optional.empty()));
+                changes().truncate(0, () -> unified().truncateFullyAndStartAt(endOffset, Optional.empty()));
             } else if (endOffset < unified().logEndOffset()) {
                 // Kafka reads the segment here to find the position.
-                log.verifier().check(endOffset, -1, 1);
-                log.changes().truncate(endOffset, () -> unified().truncateTo(endOffset));
+                verifier().check(endOffset, -1, 1);
+                changes().truncate(endOffset, () -> unified().truncateTo(endOffset));
                 padTo(endOffset);
             }
             unified().updateHighWatermark(unified().logEndOffsetMetadata());
@@ -100,8 +104,8 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
      */
     private void padTo(long endOffset) throws IOException {
         long written = unified().activeSegment().readNextOffset();
-        if (written < endOffset && !log.verifier().gapless()) {
-            log.changes().truncate(written, () -> unified().truncateTo(written));
+        if (written < endOffset && !verifier().gapless()) {
+            changes().truncate(written, () -> unified().truncateTo(written));
             append(emptyBatch(endOffset - 1));
         }
     }
@@ -140,15 +144,15 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
     }
 
     private void allowGaps() throws IOException {
-        if (log.verifier().gapless()) {
+        if (verifier().gapless()) {
             PartitionDirectory.markCompacted(unified().dir().toPath());
-            log.verifier().allowGaps();
+            verifier().allowGaps();
         }
     }
 
     private void append(MemoryRecords records) {
         // Accept any leader epoch: the records are committed.
-        log.changes().withWriteLock(() -> {
+        changes().withWriteLock(() -> {
             IndexSizing.prepare(unified());
             var config = unified().config();
             if (records.sizeInBytes() > config.segmentSize()) {
@@ -156,7 +160,7 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
             } else {
                 unified().appendAsFollower(records, Integer.MAX_VALUE);
             }
-            log.writeback().appended();
+            writeback().appended();
         });
     }
 
@@ -178,7 +182,7 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
     @Override
     public void resetTo(long offset) throws IOException {
         try {
-            log.changes().truncate(0, () -> unified().truncateFullyAndStartAt(offset, Optional.empty()));
+            changes().truncate(0, () -> unified().truncateFullyAndStartAt(offset, Optional.empty()));
         } catch (KafkaException e) {
             throw failed("start at offset " + offset, e);
         }
@@ -186,21 +190,17 @@ public final class KafkaReplicaLog extends ForwardingPartitionLog implements Rep
 
     @Override
     public long retentionPoint(long nowMs) {
-        return ReplicaRetention.startOffset(unified(), log.verifier(), requestedConfig.get(), nowMs);
+        return ReplicaRetention.startOffset(unified(), verifier(), requestedConfig.get(), nowMs);
     }
 
     @Override
     public boolean mayHaveGaps() {
-        return log.mayHaveGaps();
+        return !verifier().gapless() || unified().config().compact;
     }
 
     @Override
     public long deleteRetentionMs() {
         return requestedConfig.get().deleteRetentionMs;
-    }
-
-    private UnifiedLog unified() {
-        return log.unified();
     }
 
     private IOException failed(String action, KafkaException e) {

@@ -67,7 +67,7 @@ public final class LogOpener {
      * @param tasks its background tasks
      * @param writeback writes segments to disk ahead of flushes
      */
-    record Opened(
+    public record Opened(
             UnifiedLog log,
             LocalLog local,
             ReleasableSegments segments,

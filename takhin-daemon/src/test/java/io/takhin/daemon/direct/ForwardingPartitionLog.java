@@ -1,4 +1,11 @@
-package io.takhin.daemon.port.log;
+package io.takhin.daemon.direct;
+
+import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.OffsetAt;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.port.log.PartitionLog;
+import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReadResult;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
@@ -9,11 +16,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Forwards all calls to another log; subclasses override some of them. */
-public abstract class ForwardingPartitionLog implements PartitionLog {
+abstract class ForwardingPartitionLog implements PartitionLog {
 
     private final PartitionLog log;
 
-    protected ForwardingPartitionLog(PartitionLog log) {
+    ForwardingPartitionLog(PartitionLog log) {
         this.log = log;
     }
 
