@@ -9,24 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Closes the parts of a stopping node, each before the parts that it uses. */
-final class BackendShutdown {
+record BackendShutdown(RaftGroups groups, Peers peers, RaftNode node, NodeThreads threads, RaftPorts ports) {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackendShutdown.class);
     private static final long THREADS_SECONDS = 20;
-
-    private final RaftGroups groups;
-    private final Peers peers;
-    private final RaftNode node;
-    private final NodeThreads threads;
-    private final RaftPorts ports;
-
-    BackendShutdown(RaftGroups groups, Peers peers, RaftNode node, NodeThreads threads, RaftPorts ports) {
-        this.groups = groups;
-        this.peers = peers;
-        this.node = node;
-        this.threads = threads;
-        this.ports = ports;
-    }
 
     private interface Part {
         void close() throws IOException;

@@ -22,35 +22,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The state of the cluster as this node knows it, without requests to other nodes, and whether the node is ready. */
-final class ClusterStatus {
-
-    private final RaftOptions options;
-    private final Supplier<ClusterView.Node> self;
-    private final RaftGroups groups;
-    private final MemberMonitor monitor;
-    private final DataGroupLocations locations;
-    private final StartupCatchUp catchUp;
-    private final PeerRegistry registry;
-    private final BooleanSupplier forming;
-
-    ClusterStatus(
-            RaftOptions options,
-            Supplier<ClusterView.Node> self,
-            RaftGroups groups,
-            MemberMonitor monitor,
-            DataGroupLocations locations,
-            StartupCatchUp catchUp,
-            PeerRegistry registry,
-            BooleanSupplier forming) {
-        this.options = options;
-        this.self = self;
-        this.groups = groups;
-        this.monitor = monitor;
-        this.locations = locations;
-        this.catchUp = catchUp;
-        this.registry = registry;
-        this.forming = forming;
-    }
+record ClusterStatus(
+        RaftOptions options,
+        Supplier<ClusterView.Node> self,
+        RaftGroups groups,
+        MemberMonitor monitor,
+        DataGroupLocations locations,
+        StartupCatchUp catchUp,
+        PeerRegistry registry,
+        BooleanSupplier forming) {
 
     ClusterView cluster(boolean closing) {
         var problem = closing ? "the node is stopping" : notReady();

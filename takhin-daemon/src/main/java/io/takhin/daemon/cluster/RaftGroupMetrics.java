@@ -9,13 +9,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** Metrics of the Raft groups on this node. Thread-safe; does not block. */
-final class RaftGroupMetrics {
-
-    private final RaftGroups groups;
-
-    RaftGroupMetrics(RaftGroups groups) {
-        this.groups = groups;
-    }
+record RaftGroupMetrics(RaftGroups groups) {
 
     List<RaftGroup> all() {
         return groups.all().map(RaftGroupMetrics::view).toList();

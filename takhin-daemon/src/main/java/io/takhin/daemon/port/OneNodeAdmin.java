@@ -29,24 +29,13 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Administration of a node without consensus: its cluster can be described, but has no members to change. */
-public final class OneNodeAdmin implements ClusterAdmin {
-
-    private final Supplier<ClusterView> cluster;
-    private final IntSupplier featureLevel;
-    private final Raise raise;
+public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLevel, Raise raise) implements ClusterAdmin {
 
     /** Raises the feature level. */
     @FunctionalInterface
     public interface Raise {
         /** Raises the level; returns the new one. */
         CompletableFuture<Outcome<Integer>> to(int level, Duration timeout);
-    }
-
-    /** A cluster whose feature level {@code raise} changes. */
-    public OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLevel, Raise raise) {
-        this.cluster = cluster;
-        this.featureLevel = featureLevel;
-        this.raise = raise;
     }
 
     @Override

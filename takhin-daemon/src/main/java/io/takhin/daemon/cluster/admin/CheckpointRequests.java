@@ -26,19 +26,9 @@ import java.util.concurrent.TimeoutException;
  * Writes checkpoints on request: asks each node for its applied index, then polls until a checkpoint on disk includes
  * it. Entries are applied meanwhile. Blocks the caller.
  */
-final class CheckpointRequests {
+record CheckpointRequests(RaftGroups groups, DataGroupLocations locations, Peers peers) {
 
     private static final Duration INTERVAL = Duration.ofMillis(50);
-
-    private final RaftGroups groups;
-    private final DataGroupLocations locations;
-    private final Peers peers;
-
-    CheckpointRequests(RaftGroups groups, DataGroupLocations locations, Peers peers) {
-        this.locations = locations;
-        this.groups = groups;
-        this.peers = peers;
-    }
 
     private record Pending(LocatedGroup group, RaftMember peer, CompletableFuture<Checkpointed> answer) {}
 

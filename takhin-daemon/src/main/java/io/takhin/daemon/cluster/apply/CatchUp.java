@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  * records, so this log is a prefix of the leader's, or ends before it starts: only the missing records are copied, and
  * an interrupted copy resumes where it stopped.
  */
-final class CatchUp {
+record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
 
     /** Maximum size of one request's records. */
     private static final int CHUNK_BYTES = 4 << 20;
@@ -34,14 +34,6 @@ final class CatchUp {
      * Start offset reported for a partition that the peer has not, because its data group has changed or left the node.
      */
     private static final long MOVED = -3;
-
-    private final RaftGroupMachine.Source leader;
-    private final PartitionId partition;
-
-    CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
-        this.leader = leader;
-        this.partition = partition;
-    }
 
     /** The peer is unreachable; the partition itself has no problem. */
     static final class UnreachableException extends IOException {

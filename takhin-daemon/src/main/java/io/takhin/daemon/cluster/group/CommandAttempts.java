@@ -7,22 +7,15 @@ import io.takhin.daemon.core.replica.CommandReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Sends one command again after each lost answer, until there is an answer or a deadline passes. */
-final class CommandAttempts {
-
-    private final Supplier<CompletableFuture<Outcome<byte[]>>> attempt;
-    private final long deadlineNanos;
-    private final RaftGroupClient.RefusedAgain refusedAgain;
-
-    /** {@code attempt} sends the command once. */
-    CommandAttempts(
-            Supplier<CompletableFuture<Outcome<byte[]>>> attempt,
-            long deadlineNanos,
-            RaftGroupClient.RefusedAgain refusedAgain) {
-        this.attempt = attempt;
-        this.deadlineNanos = deadlineNanos;
-        this.refusedAgain = refusedAgain;
-    }
+/**
+ * Sends one command again after each lost answer, until there is an answer or a deadline passes.
+ *
+ * @param attempt sends the command once
+ */
+record CommandAttempts(
+        Supplier<CompletableFuture<Outcome<byte[]>>> attempt,
+        long deadlineNanos,
+        RaftGroupClient.RefusedAgain refusedAgain) {
 
     /** {@code tooLate} is the outcome at the deadline if no answer was lost. */
     CompletableFuture<Outcome<CommandReply>> first(Outcome<CommandReply> tooLate) {

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * Puts the new addresses of members that have moved into the configurations of all Raft groups, on the metadata leader.
  * Peers that start later can then reach a member before it connects to them.
  */
-public final class AddressUpdater {
+public record AddressUpdater(
+        RaftGroups groups, MemberMonitor monitor, MetadataClient metadata, PeerRegistry registry, Clock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AddressUpdater.class);
 
@@ -28,22 +29,6 @@ public final class AddressUpdater {
     private static final long STEADY_MS = 3_000;
 
     private static final long TIMEOUT_MS = 60_000;
-
-    private final RaftGroups groups;
-    private final MemberMonitor monitor;
-    private final MetadataClient metadata;
-    private final PeerRegistry registry;
-    private final Clock clock;
-
-    /** Updates the groups of a node's cluster with the addresses in {@code registry}. */
-    public AddressUpdater(
-            RaftGroups groups, MemberMonitor monitor, MetadataClient metadata, PeerRegistry registry, Clock clock) {
-        this.groups = groups;
-        this.monitor = monitor;
-        this.metadata = metadata;
-        this.registry = registry;
-        this.clock = clock;
-    }
 
     /** Starts a membership change if a member's address differs from a group's configuration. */
     public void update() {

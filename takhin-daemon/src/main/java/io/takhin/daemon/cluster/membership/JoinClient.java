@@ -25,28 +25,13 @@ import java.util.function.IntSupplier;
 import javax.net.ssl.SSLException;
 
 /** Checks a node at an address before it is added, and tells it which cluster to join. Blocks the caller. */
-public final class JoinClient {
+public record JoinClient(RaftGroupIds ids, RaftReplica metadata, String clusterId, Peers peers, IntSupplier featureLevel) {
 
     /** How long connecting to an address is retried. */
     private static final Duration RETRY_TIME_MAX = Duration.ofSeconds(20);
 
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final long ANSWER_NANOS = 5_000_000_000L;
-
-    private final RaftGroupIds ids;
-    private final RaftReplica metadata;
-    private final String clusterId;
-    private final Peers peers;
-    private final IntSupplier featureLevel;
-
-    /** A client for nodes that join this cluster. */
-    public JoinClient(RaftGroupIds ids, RaftReplica metadata, String clusterId, Peers peers, IntSupplier featureLevel) {
-        this.metadata = metadata;
-        this.ids = ids;
-        this.clusterId = clusterId;
-        this.peers = peers;
-        this.featureLevel = featureLevel;
-    }
 
     private enum Found {
         WAITS,

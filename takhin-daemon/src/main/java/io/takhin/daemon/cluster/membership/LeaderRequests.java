@@ -22,7 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Operator requests for leadership. Blocks the caller. */
-public final class LeaderRequests {
+public record LeaderRequests(
+        RaftGroups groups,
+        DataGroupLocations locations,
+        MemberMonitor monitor,
+        MetadataClient metadata,
+        NodeEmptying emptying,
+        Clock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRequests.class);
     private static final Duration TRY = Duration.ofSeconds(3);
@@ -30,29 +36,6 @@ public final class LeaderRequests {
 
     /** Longer than the interval at which members report their status. */
     private static final long STATUS_NANOS = 1_500_000_000;
-
-    private final RaftGroups groups;
-    private final DataGroupLocations locations;
-    private final NodeEmptying emptying;
-    private final MemberMonitor monitor;
-    private final MetadataClient metadata;
-    private final Clock clock;
-
-    /** Requests for the groups of a node. */
-    public LeaderRequests(
-            RaftGroups groups,
-            DataGroupLocations locations,
-            MemberMonitor monitor,
-            MetadataClient metadata,
-            NodeEmptying emptying,
-            Clock clock) {
-        this.groups = groups;
-        this.locations = locations;
-        this.emptying = emptying;
-        this.monitor = monitor;
-        this.metadata = metadata;
-        this.clock = clock;
-    }
 
     /** The leaders known to this node. */
     public LeaderShow.Reply show() {

@@ -13,31 +13,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The members as known to this node, without requests to other nodes. */
-public final class MemberViews {
-
-    private final RaftGroups groups;
-    private final MemberMonitor monitor;
-    private final FollowerLag lag;
-    private final DataGroupLocations locations;
-    private final MetadataClient metadata;
-    private final Supplier<NodeStatus> self;
-
-    /** The view of a node; {@code self} returns the status that it reports to others. */
-    public MemberViews(
-            RaftGroups groups,
-            MemberMonitor monitor,
-            FollowerLag lag,
-            DataGroupLocations locations,
-            MetadataClient metadata,
-            Supplier<NodeStatus> self) {
-        this.groups = groups;
-        this.monitor = monitor;
-        this.lag = lag;
-        this.locations = locations;
-        this.metadata = metadata;
-        this.self = self;
-    }
+/**
+ * The members as known to this node, without requests to other nodes.
+ *
+ * @param self returns the status that the node reports to others
+ */
+public record MemberViews(
+        RaftGroups groups,
+        MemberMonitor monitor,
+        FollowerLag lag,
+        DataGroupLocations locations,
+        MetadataClient metadata,
+        Supplier<NodeStatus> self) {
 
     /** The members, and the membership change in progress. */
     public MembersList.Reply list() {

@@ -28,36 +28,15 @@ import java.util.function.Function;
  * Changes the members: checks a request against the current membership, stores the change in the metadata, and waits
  * until the metadata leader has carried it out. Blocks the caller.
  */
-public final class MembershipRequests {
-
-    private final RaftGroupMember<?> group;
-    private final Signals signals;
-    private final MemberMonitor monitor;
-    private final JoinClient joinClient;
-    private final MetadataClient metadata;
-    private final FollowerLag lag;
-    private final NodeEmptying emptying;
-    private final Clock clock;
-
-    /** Changes the members of the metadata group and all data groups. */
-    public MembershipRequests(
-            RaftGroupMember<?> group,
-            Signals signals,
-            MemberMonitor monitor,
-            JoinClient joinClient,
-            MetadataClient metadata,
-            FollowerLag lag,
-            NodeEmptying emptying,
-            Clock clock) {
-        this.emptying = emptying;
-        this.group = group;
-        this.signals = signals;
-        this.monitor = monitor;
-        this.joinClient = joinClient;
-        this.metadata = metadata;
-        this.lag = lag;
-        this.clock = clock;
-    }
+public record MembershipRequests(
+        RaftGroupMember<?> group,
+        Signals signals,
+        MemberMonitor monitor,
+        JoinClient joinClient,
+        MetadataClient metadata,
+        FollowerLag lag,
+        NodeEmptying emptying,
+        Clock clock) {
 
     /** Options of a change. */
     private record How(boolean dryRun, boolean quorumLossAllowed, boolean continuesAfterDeadline) {}

@@ -9,21 +9,8 @@ import io.takhin.daemon.core.metadata.GroupPlacement;
 import java.util.Optional;
 
 /** Waits until the replicas of a node have moved to other nodes. */
-public final class NodeEmptying {
-
-    private final RaftGroups groups;
-    private final DataGroupLocations locations;
-    private final MemberMonitor monitor;
-    private final MetadataClient metadata;
-
-    /** Follows the data groups of a cluster. */
-    public NodeEmptying(
-            RaftGroups groups, DataGroupLocations locations, MemberMonitor monitor, MetadataClient metadata) {
-        this.groups = groups;
-        this.locations = locations;
-        this.monitor = monitor;
-        this.metadata = metadata;
-    }
+public record NodeEmptying(
+        RaftGroups groups, DataGroupLocations locations, MemberMonitor monitor, MetadataClient metadata) {
 
     /** Refuses to empty a node if no other nodes can have its replicas. */
     void refuse(int id) {

@@ -16,16 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** The Raft groups in a node's directory. After the first start all of them must exist. */
-public final class RaftGroupDirectories {
-
-    private final RaftOptions options;
-    private final RaftGroupIds ids;
-
-    /** The directories of a node of a cluster. */
-    public RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) {
-        this.options = options;
-        this.ids = ids;
-    }
+public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) {
 
     /**
      * Creates the groups' directories on the node's first start: peers would take a server without its groups for a

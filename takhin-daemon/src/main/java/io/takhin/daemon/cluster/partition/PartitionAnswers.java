@@ -25,19 +25,10 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the {@link PartitionQuestion}s of nodes without a replica, and reads these answers. */
-public final class PartitionAnswers {
+public record PartitionAnswers(PartitionRequests requests, PartitionViews views) {
 
     /** Maximum size of the batches in an answer, except for a single larger one. */
     private static final int READ_BYTES_MAX = 4 << 20;
-
-    private final PartitionRequests requests;
-    private final PartitionViews views;
-
-    /** Answers with the replicas of this node. */
-    public PartitionAnswers(PartitionRequests requests, PartitionViews views) {
-        this.requests = requests;
-        this.views = views;
-    }
 
     /** A number. */
     private record Value(long value) {}

@@ -13,16 +13,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Finds partitions in the state that this node has applied. Thread-safe. */
-public final class PartitionLookup {
-
-    private final RaftGroups groups;
-    private final StartupCatchUp readiness;
-
-    /** Searches the groups of a node. */
-    public PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
-        this.groups = groups;
-        this.readiness = readiness;
-    }
+public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
 
     /**
      * An open partition.

@@ -10,16 +10,7 @@ import io.takhin.daemon.port.log.PartitionStatus;
 import java.util.OptionalInt;
 
 /** Locations and replica states of partitions as known to this node, without requests to other nodes. */
-public final class PartitionViews {
-
-    private final PartitionLookup partitions;
-    private final DataGroupLocations locations;
-
-    /** The state of the partitions that {@code partitions} finds. */
-    public PartitionViews(PartitionLookup partitions, DataGroupLocations locations) {
-        this.partitions = partitions;
-        this.locations = locations;
-    }
+public record PartitionViews(PartitionLookup partitions, DataGroupLocations locations) {
 
     /** Called for each read of each partition, so it does not collect everything that {@link #status} does. */
     public Outcome<PartitionLeader> leader(PartitionId id) {

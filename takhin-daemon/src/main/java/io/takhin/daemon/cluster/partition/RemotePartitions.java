@@ -19,20 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Asks the leaders of partitions that have no replica on this node. Thread-safe; does not block. */
-public final class RemotePartitions {
+public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, Peers peers) {
 
     private static final long SIZES_MS = 1000;
-
-    private final DataGroupLocations locations;
-    private final RaftGroupIds ids;
-    private final Peers peers;
-
-    /** Asks the leaders that {@code locations} knows. */
-    public RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, Peers peers) {
-        this.locations = locations;
-        this.ids = ids;
-        this.peers = peers;
-    }
 
     /** Sends commands and appends to the leader of a data group. */
     RaftGroupClient client(int group) {

@@ -18,21 +18,12 @@ import java.util.concurrent.CompletableFuture;
  * Applies the metadata's topics to the data groups, which open and drop their partitions by their own commands. The
  * node that changes a topic updates the groups immediately. Each group's leader also checks periodically for missing
  * updates, because that node may have failed in between.
+ *
+ * @param version the version that this node runs
  */
-public final class TopicPlacement {
+public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, String version) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
-    private final RaftGroups groups;
-    private final DataGroupLocations locations;
-    private final String version;
-
-    /** Updates the data groups of a node that runs this version. */
-    public TopicPlacement(RaftGroups groups, DataGroupLocations locations, String version) {
-        this.groups = groups;
-        this.locations = locations;
-        this.version = version;
-    }
 
     /**
      * Opens a topic's partitions in all its groups, according to a metadata index; completes when this node's replicas

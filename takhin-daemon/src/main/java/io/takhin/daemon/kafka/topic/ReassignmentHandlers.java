@@ -41,17 +41,10 @@ import org.jspecify.annotations.Nullable;
  * Reassignments of partitions (KIP-455). Replicas move with their data group, so the reassignment of a partition moves
  * all others of that group to the same nodes. Of several for one group the first one counts.
  */
-public final class ReassignmentHandlers {
+public record ReassignmentHandlers(Backend backend) {
 
     private static final String EVERYWHERE =
             "every voter has all partitions; in a cluster of more than three, takhin cluster balance distributes them";
-
-    private final Backend backend;
-
-    /** Answers for the cluster of a node. */
-    public ReassignmentHandlers(Backend backend) {
-        this.backend = backend;
-    }
 
     /** Lists the partitions whose replicas are moving. */
     public CompletableFuture<Reply> list(RequestContext context, ListPartitionReassignmentsRequest request) {

@@ -19,20 +19,12 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
  * Finds retried batches of idempotent producers in the log. Kafka remembers only the last five batches of a producer,
  * and only one after a restart. Only the appending thread may call.
  */
-final class RetriedBatches {
+record RetriedBatches(UnifiedLog log, LogVerifier verifier) {
 
     /** Maximum number of bytes to search for one batch, backwards from the last position where it can be. */
     private static final int BYTES_MAX = 16 << 20;
 
     private static final int READ_BYTES = 1 << 20;
-
-    private final UnifiedLog log;
-    private final LogVerifier verifier;
-
-    RetriedBatches(UnifiedLog log, LogVerifier verifier) {
-        this.log = log;
-        this.verifier = verifier;
-    }
 
     /** The offsets of the batches of a request; empty unless all of them are in the log. */
     Optional<Appended> find(ByteBuffer batches) throws IOException {

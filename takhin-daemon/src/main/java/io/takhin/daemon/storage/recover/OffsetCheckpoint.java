@@ -24,16 +24,10 @@ import java.util.zip.CRC32C;
  * crc32c [8 hex digits]               checksum of all lines before
  * </pre>
  */
-public final class OffsetCheckpoint {
+public record OffsetCheckpoint(Path file) {
 
     private static final String HEADER = "takhin-offsets 1\n";
     private static final String CRC = "crc32c ";
-
-    private final Path file;
-
-    public OffsetCheckpoint(Path file) {
-        this.file = file;
-    }
 
     /**
      * Reads all offsets; empty if the file doesn't exist.
