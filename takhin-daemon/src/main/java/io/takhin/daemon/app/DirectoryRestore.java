@@ -123,14 +123,6 @@ public final class DirectoryRestore {
     }
 
     /**
-     * Restores a snapshot, which has no users, see {@link #restore(Path, Node, SnapshotInput, Optional, LongConsumer)}.
-     */
-    public static Restored restore(Path path, Node node, SnapshotInput snapshot, LongConsumer progress)
-            throws IOException {
-        return restore(path, node, snapshot, Optional.empty(), progress);
-    }
-
-    /**
      * Restores a saved state. If the process ended during an earlier attempt, the records in the logs are kept.
      *
      * @param access the users, ACLs and quotas

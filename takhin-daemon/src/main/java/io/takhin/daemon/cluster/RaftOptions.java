@@ -42,32 +42,6 @@ public record RaftOptions(
     @Limit(of = "Data groups of a cluster", value = "refused at the start")
     public static final int DATA_GROUPS_MAX = 64;
 
-    /** A node without TLS. */
-    public RaftOptions(
-            int nodeId,
-            String listen,
-            String raft,
-            String clusterId,
-            int dataGroups,
-            Map<Integer, String> initialVoters,
-            Path directory,
-            int replicationFactor,
-            int partitions,
-            Tuning tuning) {
-        this(
-                nodeId,
-                listen,
-                raft,
-                clusterId,
-                dataGroups,
-                initialVoters,
-                directory,
-                replicationFactor,
-                partitions,
-                tuning,
-                NodeTls.NONE);
-    }
-
     /** Checks the bounds. */
     public RaftOptions {
         initialVoters = new TreeMap<>(initialVoters);
@@ -142,28 +116,5 @@ public record RaftOptions(
                 256,
                 Duration.ofMinutes(15),
                 0);
-
-        /** With the other values of {@link #DEFAULT}. */
-        public Tuning(
-                Duration electionMin,
-                Duration electionMax,
-                Duration checkpointInterval,
-                long checkpointBytes,
-                Duration retentionInterval,
-                Duration producerExpiry,
-                long segmentBytes,
-                long entriesKept) {
-            this(
-                    electionMin,
-                    electionMax,
-                    checkpointInterval,
-                    checkpointBytes,
-                    retentionInterval,
-                    producerExpiry,
-                    segmentBytes,
-                    entriesKept,
-                    DEFAULT.replaceAfter,
-                    DEFAULT.copiedBytesPerSecond);
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.takhin.daemon.app;
 
+import java.util.Optional;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -85,9 +87,9 @@ class DirectoryRestoreTest {
 
             // When
             var full = assertThrows(
-                    TakhinException.class, () -> DirectoryRestore.restore(target, NODE, reader(snapshot()), _ -> {}));
+                    TakhinException.class, () -> DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {}));
             disks.empty();
-            var restored = DirectoryRestore.restore(target, NODE, reader(snapshot()), _ -> {});
+            var restored = DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {});
 
             // Then
             assertEquals("the disk of " + target + " is full", full.error().message());
@@ -207,7 +209,7 @@ class DirectoryRestoreTest {
     }
 
     private DirectoryRestore.Restored restore(SnapshotReader snapshot) throws IOException {
-        return DirectoryRestore.restore(directory, NODE, snapshot, _ -> {});
+        return DirectoryRestore.restore(directory, NODE, snapshot, Optional.empty(), _ -> {});
     }
 
     private DataGroupImage image(String group) {

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.net.NodeTls;
+
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;
 import static io.takhin.daemon.port.Records.durable;
@@ -134,7 +136,8 @@ class IdentityIT {
                         directory.resolve("other-cluster"),
                         3,
                         1,
-                        RaftFixture.tuning()),
+                        RaftFixture.tuning(),
+                        NodeTls.NONE),
                 cluster.faults());
 
         // Then

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.net.NodeTls;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,7 +58,8 @@ class PreviousReleaseIT {
                 directory,
                 1,
                 1,
-                RaftFixture.tuning());
+                RaftFixture.tuning(),
+                NodeTls.NONE);
         var node = RaftFixture.open(options, faults);
         RaftFixture.await("ready", TIMEOUT, () -> node.cluster().ready());
         return node;

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.net.NodeTls;
+
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.Membership;
@@ -69,7 +71,7 @@ final class RaftCluster implements AutoCloseable {
     /** An initial voter that listens on another address than configured on the others, or uses another directory. */
     RaftBackend startNode(int id, String listen, Path data) {
         return start(new RaftOptions(
-                id, listen, address(id), RaftFixture.CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning));
+                id, listen, address(id), RaftFixture.CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning, NodeTls.NONE));
     }
 
     /** The address of a node in the list of initial voters. */

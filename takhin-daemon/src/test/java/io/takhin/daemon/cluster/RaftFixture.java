@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.net.NodeTls;
+
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.HeapMetadataStore;
@@ -41,7 +43,9 @@ final class RaftFixture {
                 Duration.ofSeconds(60),
                 Duration.ofDays(1),
                 64 << 20,
-                256);
+                256,
+                RaftOptions.Tuning.DEFAULT.replaceAfter(),
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
     }
 
     /** Frequent checkpoints, and a Raft log that is purged early. */
@@ -55,7 +59,9 @@ final class RaftFixture {
                 usual.retentionInterval(),
                 usual.producerExpiry(),
                 4 << 20,
-                10);
+                10,
+                RaftOptions.Tuning.DEFAULT.replaceAfter(),
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
     }
 
     /** After how many idle seconds {@link #forgetful} nodes forget a producer. */
@@ -72,7 +78,9 @@ final class RaftFixture {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(Integer.getInteger(PRODUCER_EXPIRY_S, 20)),
                 often.segmentBytes(),
-                often.entriesKept());
+                often.entriesKept(),
+                RaftOptions.Tuning.DEFAULT.replaceAfter(),
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
     }
 
     /** Additionally, expired records are deleted every second, and slow nodes do not count as dead. */
@@ -86,7 +94,9 @@ final class RaftFixture {
                 Duration.ofSeconds(1),
                 often.producerExpiry(),
                 often.segmentBytes(),
-                often.entriesKept());
+                often.entriesKept(),
+                RaftOptions.Tuning.DEFAULT.replaceAfter(),
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
     }
 
     /** Waits a moment before the next attempt. */
@@ -99,7 +109,7 @@ final class RaftFixture {
     }
 
     static RaftOptions options(int id, String address, Path data, int dataGroups, Map<Integer, String> voters) {
-        return new RaftOptions(id, address, address, CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning());
+        return new RaftOptions(id, address, address, CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning(), NodeTls.NONE);
     }
 
     static RaftOptions withTuning(RaftOptions o, RaftOptions.Tuning tuning) {
@@ -113,7 +123,8 @@ final class RaftFixture {
                 o.directory(),
                 o.replicationFactor(),
                 o.partitions(),
-                tuning);
+                tuning,
+                NodeTls.NONE);
     }
 
     static RaftBackend open(RaftOptions options, FaultHandler faults) throws IOException {

@@ -205,7 +205,9 @@ class ReplicationIT {
                 usual.retentionInterval(),
                 usual.producerExpiry(),
                 usual.segmentBytes(),
-                usual.entriesKept());
+                usual.entriesKept(),
+                RaftOptions.Tuning.DEFAULT.replaceAfter(),
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
     }
 
     private static long count(List<String> values, String wanted) {

@@ -28,11 +28,6 @@ public sealed interface MetadataEvent {
         public PartitionsAdded {
             assignment = ReplicaAssignment.kept(assignment);
         }
-
-        /** Partitions without an assignment. */
-        public PartitionsAdded(TopicId id, List<Integer> groups) {
-            this(id, groups, null);
-        }
     }
 
     /** Partitions changed their data groups; these are the groups of all partitions. */

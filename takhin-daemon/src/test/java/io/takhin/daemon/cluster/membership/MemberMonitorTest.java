@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.membership;
 
+import io.takhin.common.net.NodeTls;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,7 +41,7 @@ class MemberMonitorTest {
         var address = "127.0.0.1:" + FreePorts.next();
         var voters = Map.of(1, address, 2, "127.0.0.1:" + FreePorts.next());
         var options =
-                new RaftOptions(1, address, address, CLUSTER, 1, voters, directory, 2, 1, RaftOptions.Tuning.DEFAULT);
+                new RaftOptions(1, address, address, CLUSTER, 1, voters, directory, 2, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
         NodeIdentity.claim(options);
         new RaftGroupDirectories(options, IDS).create();
         var groups = IdleRaftGroups.of(IDS, directory);

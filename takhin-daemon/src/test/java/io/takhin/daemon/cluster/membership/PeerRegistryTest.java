@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.membership;
 
+import io.takhin.common.net.NodeTls;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +37,7 @@ class PeerRegistryTest {
 
     private PeerRegistry registry() {
         var options =
-                new RaftOptions(1, ADDRESS, ADDRESS, CLUSTER, 1, Map.of(), directory, 3, 1, RaftOptions.Tuning.DEFAULT);
+                new RaftOptions(1, ADDRESS, ADDRESS, CLUSTER, 1, Map.of(), directory, 3, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
         var identity = new NodeIdentity(1, CLUSTER, 1, List.of(), "first", NodeIdentity.Stage.FORMED, 0, 0, 1);
         return new PeerRegistry(
                 identity, options, new KnownIncarnations(directory, List.of(), 1), InstantSource.system());

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.node;
 
+import io.takhin.common.net.NodeTls;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.daemon.cluster.RaftOptions;
@@ -36,7 +38,8 @@ class RaftNodeTest {
                 directory,
                 3,
                 1,
-                RaftOptions.Tuning.DEFAULT);
+                RaftOptions.Tuning.DEFAULT,
+                NodeTls.NONE);
         NodeIdentity.claim(options);
 
         new RaftGroupDirectories(options, IDS).create();
