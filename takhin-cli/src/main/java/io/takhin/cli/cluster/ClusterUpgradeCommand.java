@@ -3,9 +3,9 @@ package io.takhin.cli.cluster;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
-import io.takhin.cli.command.Option;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.View;
@@ -17,9 +17,6 @@ import java.util.List;
 
 /** {@code cluster upgrade}. */
 public record ClusterUpgradeCommand(Clients clients) implements Command {
-
-    private static final Option<Boolean> DRY_RUN =
-            Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
 
     static final Table<NodeRelease> NODES = new Table<NodeRelease>()
             .left("NODE", NodeRelease::id)
@@ -35,7 +32,7 @@ public record ClusterUpgradeCommand(Clients clients) implements Command {
                 .details("New features that all nodes must agree on work from then on, and no node can return to the"
                         + " release before. Refused while a node does not support the new level or is unreachable;"
                         + " --dry-run shows which. -o name prints the feature level.")
-                .options(DRY_RUN)
+                .options(DryRun.OPTION)
                 .exits(ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin cluster upgrade --dry-run", "do all nodes support the new level?")
                 .example("takhin cluster upgrade", "finish an upgrade")
@@ -45,7 +42,7 @@ public record ClusterUpgradeCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var request = new ClusterUpgrade.Request(invocation.get(DRY_RUN));
+        var request = new ClusterUpgrade.Request(invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, AdminMethods.CLUSTER_UPGRADE, request));
     }
 

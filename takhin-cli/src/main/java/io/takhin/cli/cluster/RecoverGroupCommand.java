@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -23,9 +24,6 @@ public record RecoverGroupCommand(Clients clients) implements Command {
     private static final Argument<String> GROUP = Argument.one(
             "GROUP", "the data group, such as data-3, as named by takhin health", Completes.NOTHING, Values::text);
 
-    private static final Option<Boolean> DRY_RUN =
-            Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
-
     private static final Option<Boolean> ALLOW_EMPTY =
             Option.flag("--allow-empty", "if no node has the records any more, let the partitions restart at offset 0");
     private static final View<ClusterRecoverGroup.Reply> VIEW =
@@ -39,7 +37,7 @@ public record RecoverGroupCommand(Clients clients) implements Command {
                         + " that were acknowledged in the last moments before the loss may be missing there. Start"
                         + " the lost nodes instead if their disks still exist.")
                 .arguments(GROUP)
-                .options(ALLOW_EMPTY, DRY_RUN)
+                .options(ALLOW_EMPTY, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin recover group data-3 --dry-run", "which node would it continue with?")
                 .output(ClusterRecoverGroup.Reply.class)
@@ -48,7 +46,7 @@ public record RecoverGroupCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        boolean dryRun = invocation.get(DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         var group = invocation.get(GROUP);
         if (!dryRun) {
             invocation.confirm("Give up the lost nodes of " + group + "?");

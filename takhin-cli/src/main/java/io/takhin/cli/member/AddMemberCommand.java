@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -47,8 +48,8 @@ public record AddMemberCommand(Clients clients, boolean listener) implements Com
                 .arguments(ID, ADDRESS)
                 .options(
                         listener
-                                ? new Option<?>[] {MemberOptions.DRY_RUN}
-                                : new Option<?>[] {KEEP_LISTENER, MemberOptions.DRY_RUN})
+                                ? new Option<?>[] {DryRun.OPTION}
+                                : new Option<?>[] {KEEP_LISTENER, DryRun.OPTION})
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .output(MembershipReply.class)
                 .build();
@@ -61,7 +62,7 @@ public record AddMemberCommand(Clients clients, boolean listener) implements Com
                 invocation.get(ADDRESS),
                 listener,
                 !listener && invocation.get(KEEP_LISTENER),
-                invocation.get(MemberOptions.DRY_RUN));
+                invocation.get(DryRun.OPTION));
         var condition = ": node " + request.id() + " must answer at " + request.address();
         var reply = Progress.call(clients, invocation, AdminMethods.MEMBERS_ADD, request, condition);
         invocation.print(ChangeView.VIEW, reply);

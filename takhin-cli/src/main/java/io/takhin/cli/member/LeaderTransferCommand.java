@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -40,7 +41,7 @@ public record LeaderTransferCommand(Clients clients) implements Command {
                         + " Producers see a short pause and no error. To keep a node from leading use \"takhin"
                         + " server drain\".")
                 .arguments(ID)
-                .options(ANY, MemberOptions.DRY_RUN)
+                .options(ANY, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin leader transfer 2", "node 2 leads everything")
                 .example("takhin leader transfer --any", "move leadership of the metadata group to another node")
@@ -54,7 +55,7 @@ public record LeaderTransferCommand(Clients clients) implements Command {
         if (to.isPresent() == invocation.get(ANY)) {
             throw TakhinException.of(ErrorCode.USAGE, "name a node or give --any");
         }
-        var request = new LeaderTransfer.Request(to.orElse(null), invocation.get(MemberOptions.DRY_RUN));
+        var request = new LeaderTransfer.Request(to.orElse(null), invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, AdminMethods.LEADER_TRANSFER, request));
     }
 

@@ -2,14 +2,10 @@ package io.takhin.cli.member;
 
 import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Completes;
-import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 
 /** Options shared by the membership commands. */
 final class MemberOptions {
-
-    static final Option<Boolean> DRY_RUN =
-            Option.flag("--dry-run", "let the cluster check the request without changing anything; same exit codes");
 
     private MemberOptions() {}
 

@@ -4,6 +4,7 @@ import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.common.admin.AdminMethods;
@@ -22,7 +23,7 @@ public record PromoteCommand(Clients clients) implements Command {
                 .details("The listener leaves the cluster briefly and returns as a voter with its data. At"
                         + " the deadline (--timeout) it becomes a listener again, and the exit code is 9.")
                 .arguments(ID)
-                .options(MemberOptions.DRY_RUN)
+                .options(DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.NO_LEADER)
                 .example("takhin promote 4", "node 4 becomes a voter")
                 .output(MembershipReply.class)
@@ -31,7 +32,7 @@ public record PromoteCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        var request = new MembersPromote.Request(invocation.get(ID), invocation.get(MemberOptions.DRY_RUN));
+        var request = new MembersPromote.Request(invocation.get(ID), invocation.get(DryRun.OPTION));
         invocation.print(ChangeView.VIEW, Progress.call(clients, invocation, AdminMethods.MEMBERS_PROMOTE, request));
     }
 }

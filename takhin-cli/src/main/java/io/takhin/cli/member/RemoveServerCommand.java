@@ -4,6 +4,7 @@ import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -32,7 +33,7 @@ public record RemoveServerCommand(Clients clients) implements Command {
                 .arguments(ID)
                 .details("A node that is not a member is not an error: the output says unchanged, and the exit code is"
                         + " 0.")
-                .options(UNSAFE, MemberOptions.DRY_RUN)
+                .options(UNSAFE, DryRun.OPTION)
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin remove-server 3 --dry-run", "show quorum and tolerance before and after")
                 .example("takhin remove-server 3", "remove node 3")
@@ -42,7 +43,7 @@ public record RemoveServerCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        boolean dryRun = invocation.get(MemberOptions.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         if (!dryRun) {
             invocation.confirm("Remove node " + invocation.get(ID) + " from the cluster?");
         }

@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -35,12 +36,12 @@ public record ServerDrainCommand(Clients clients, boolean drain) implements Comm
                 ? Description.of("server drain", "move leadership away from a node and keep it away")
                         .details("Returns when the node leads no Raft group. Use it before maintenance. The node still"
                                 + " votes and keeps its replicas. \"takhin server undrain\" reverses it.")
-                        .options(MemberOptions.DRY_RUN, DATA)
+                        .options(DryRun.OPTION, DATA)
                         .example("takhin server drain 2", "before an upgrade of node 2")
                         .example("takhin server drain 2 --data --timeout 2h", "before node 2 is replaced")
                 : Description.of("server undrain", "allow a drained node to lead again")
                         .details("Leaders are balanced over the nodes within a few minutes.")
-                        .options(MemberOptions.DRY_RUN)
+                        .options(DryRun.OPTION)
                         .example("takhin server undrain 2", "after an upgrade of node 2");
         return builder.arguments(ID)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER)
@@ -53,7 +54,7 @@ public record ServerDrainCommand(Clients clients, boolean drain) implements Comm
         var request = new ServerDrain.Request(
                 invocation.get(ID).orElse(""),
                 drain,
-                invocation.get(MemberOptions.DRY_RUN),
+                invocation.get(DryRun.OPTION),
                 (drain && invocation.get(DATA)) ? true : null);
         invocation.print(VIEW, clients.call(invocation, AdminMethods.SERVER_DRAIN, request));
     }

@@ -5,6 +5,7 @@ import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
@@ -44,7 +45,7 @@ public record SetVotersCommand(Clients clients) implements Command {
                         + " change also continues after the deadline (--timeout); run the same command again to"
                         + " follow it.")
                 .arguments(IDS)
-                .options(MemberOptions.DRY_RUN)
+                .options(DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin set-voters 1,2,4@db4:7000 --dry-run", "list the steps")
                 .example("takhin set-voters 1,2,4@db4:7000 --timeout 10m", "replace node 3 with node 4")
@@ -54,7 +55,7 @@ public record SetVotersCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        boolean dryRun = invocation.get(MemberOptions.DRY_RUN);
+        boolean dryRun = invocation.get(DryRun.OPTION);
         if (!dryRun && !invocation.globals().yes()) {
             var plan = clients.call(
                     invocation,
