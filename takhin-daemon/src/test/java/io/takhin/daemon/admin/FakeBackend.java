@@ -97,7 +97,8 @@ public final class FakeBackend implements Backend {
                         topic.partitions() < 0 ? 1 : topic.partitions(),
                         topic.replicationFactor() < 0 ? 1 : topic.replicationFactor(),
                         topic.configs(),
-                        1000),
+                        1000,
+                        null),
                 id,
                 options);
     }

@@ -36,7 +36,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class ApplyBenchmark extends PathBenchmark {
 
     private static final TopicState TOPIC =
-            new TopicState(new TopicId(1, 2), "orders", List.of(0), 3, new TreeMap<>(), 5);
+            new TopicState(new TopicId(1, 2), "orders", List.of(0), 3, new TreeMap<>(), 5, null);
     private static final PartitionId PARTITION = TOPIC.partition(0);
 
     /** The size of a record's value, in bytes. */

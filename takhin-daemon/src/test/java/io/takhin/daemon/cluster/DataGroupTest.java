@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DataGroupTest {
 
     private static final TopicState TOPIC =
-            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 3, new TreeMap<>(), 5);
+            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 3, new TreeMap<>(), 5, null);
     private static final PartitionId PARTITION = TOPIC.partition(0);
 
     @TempDir

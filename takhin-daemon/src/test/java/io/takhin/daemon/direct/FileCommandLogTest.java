@@ -36,7 +36,7 @@ class FileCommandLogTest {
         var id = new TopicId(1, 2);
         return List.of(
                 new FormatCluster("cluster", 1),
-                new CreateTopic(id, "orders", 3, 1, Map.of("retention.ms", "5"), 1234),
+                new CreateTopic(id, "orders", 3, 1, Map.of("retention.ms", "5"), 1234, null),
                 new MetadataCommand.AddPartitions(id, 5),
                 new AlterConfigs(id, Map.of("a", "ü"), List.of("retention.ms")),
                 new AllocateProducerIds(10),

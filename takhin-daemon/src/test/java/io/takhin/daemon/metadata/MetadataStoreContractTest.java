@@ -37,7 +37,8 @@ abstract class MetadataStoreContractTest {
                 Collections.nCopies(partitions, 0),
                 1,
                 new TreeMap<>(Map.of("retention.ms", String.valueOf(id))),
-                id);
+                id,
+                null);
     }
 
     static TopicState huge(long id) {

@@ -60,7 +60,7 @@ final class ScriptedBackend implements Backend {
     ScriptedBackend(String... topics) {
         apply(new MetadataCommand.FormatCluster("scripted", 1));
         for (int i = 0; i < topics.length; i++) {
-            apply(new MetadataCommand.CreateTopic(new TopicId(1, i), topics[i], 1, 1, Map.of(), 0));
+            apply(new MetadataCommand.CreateTopic(new TopicId(1, i), topics[i], 1, 1, Map.of(), 0, null));
         }
     }
 

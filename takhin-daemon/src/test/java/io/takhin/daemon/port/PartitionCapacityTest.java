@@ -17,7 +17,7 @@ class PartitionCapacityTest {
     private static final PartitionCapacity TEN = new PartitionCapacity(10, "raise it");
 
     private static MetadataImage with(Map<String, String> configs) {
-        var topic = new TopicState(new TopicId(1, 2), "orders", List.of(0, 0, 0), 1, new TreeMap<>(configs), 5);
+        var topic = new TopicState(new TopicId(1, 2), "orders", List.of(0, 0, 0), 1, new TreeMap<>(configs), 5, null);
         return MetadataImage.EMPTY.with(List.of(new TopicCreated(topic)));
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaReplicaLogTest {
 
     private static final TopicState TOPIC =
-            new TopicState(new TopicId(1, 2), "orders", List.of(0), 3, new TreeMap<>(), 5);
+            new TopicState(new TopicId(1, 2), "orders", List.of(0), 3, new TreeMap<>(), 5, null);
     private static final PartitionId PARTITION = TOPIC.partition(0);
 
     /** The timestamp of all records. */

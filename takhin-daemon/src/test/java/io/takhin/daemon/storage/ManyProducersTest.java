@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyProducersTest {
 
     private static final TopicState TOPIC =
-            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 1, new TreeMap<>(), 5);
+            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 1, new TreeMap<>(), 5, null);
 
     private final ManualTime time = new ManualTime();
 

@@ -42,7 +42,8 @@ class StartAtCheckpointTest {
             List.of(0),
             3,
             new TreeMap<>(Map.of("internal.segment.bytes", "900", "index.interval.bytes", "150")),
-            5);
+            5,
+            null);
     private static final PartitionId PARTITION = TOPIC.partition(0);
     private static final long TIME_MS = 1_700_000_000_000L;
     private static final int ROUNDS = 4;

@@ -80,7 +80,7 @@ public final class TestStore implements AutoCloseable {
     TopicState create(String name, int partitions, Map<String, String> configs) throws IOException {
         var id = new TopicId(7, topics.size() + 1L);
         var topic = new TopicState(
-                id, name, Collections.nCopies(partitions, 0), 1, new TreeMap<>(configs), time.milliseconds());
+                id, name, Collections.nCopies(partitions, 0), 1, new TreeMap<>(configs), time.milliseconds(), null);
         store.create(topic);
         topics.add(topic);
         return topic;

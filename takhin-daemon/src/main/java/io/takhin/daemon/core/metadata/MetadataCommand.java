@@ -39,17 +39,6 @@ public sealed interface MetadataCommand {
             configs = Map.copyOf(configs);
             assignment = ReplicaAssignment.kept(assignment);
         }
-
-        /** A topic without an assignment. */
-        public CreateTopic(
-                TopicId id,
-                String name,
-                int partitions,
-                int replicationFactor,
-                Map<String, String> configs,
-                long nowMs) {
-            this(id, name, partitions, replicationFactor, configs, nowMs, null);
-        }
     }
 
     /** Deletes a topic. */

@@ -41,17 +41,6 @@ public record TopicState(
         assignment = ReplicaAssignment.kept(assignment);
     }
 
-    /** A topic without an assignment. */
-    public TopicState(
-            TopicId id,
-            String name,
-            List<Integer> groups,
-            int replicationFactor,
-            SortedMap<String, String> configs,
-            long createdAtMs) {
-        this(id, name, groups, replicationFactor, configs, createdAtMs, null);
-    }
-
     /** The total length of configs, names and values, in characters. */
     public static long chars(Map<String, String> configs) {
         return configs.entrySet().stream()

@@ -46,7 +46,7 @@ class MetadataGroupTest {
                     MetadataGroup.toBytes(new MetadataCommand.FormatCluster("c1", 1))
                             .duplicate());
             for (int n = 0; n < topics.size(); n++) {
-                var create = new MetadataCommand.CreateTopic(new TopicId(1, n), topics.get(n), 1, 1, Map.of(), 5);
+                var create = new MetadataCommand.CreateTopic(new TopicId(1, n), topics.get(n), 1, 1, Map.of(), 5, null);
                 group.apply(1, n + 2, MetadataGroup.toBytes(create).duplicate());
             }
             assertEquals(topics.size(), group.newest().image().topics().size());

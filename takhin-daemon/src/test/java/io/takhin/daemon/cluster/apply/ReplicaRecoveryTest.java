@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicaRecoveryTest {
 
     private static final TopicState TOPIC =
-            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 3, new TreeMap<>(), 5);
+            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 3, new TreeMap<>(), 5, null);
     private static final PartitionId BROKEN = TOPIC.partition(0);
     private static final PartitionId GOOD = TOPIC.partition(1);
 

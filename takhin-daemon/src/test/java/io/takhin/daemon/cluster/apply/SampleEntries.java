@@ -43,7 +43,7 @@ final class SampleEntries {
 
     static final TopicId ORDERS = new TopicId(1, 2);
     static final TopicState TOPIC =
-            new TopicState(ORDERS, "orders", List.of(0, 0), 3, new TreeMap<>(Map.of("retention.ms", "1000")), 5);
+            new TopicState(ORDERS, "orders", List.of(0, 0), 3, new TreeMap<>(Map.of("retention.ms", "1000")), 5, null);
 
     private SampleEntries() {}
 

@@ -81,7 +81,8 @@ final class SimulatedOperators {
                     1 + random.nextInt(PARTITIONS_MAX),
                     3,
                     Map.of(),
-                    cluster.clockMs(0));
+                    cluster.clockMs(0),
+                    null);
         }
         var topic = topics.get(random.nextInt(topics.size()));
         return switch (random.nextInt(10)) {

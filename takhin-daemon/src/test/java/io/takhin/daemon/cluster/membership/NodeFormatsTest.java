@@ -72,7 +72,7 @@ class NodeFormatsTest {
             PeerAdmission.refused("known", "reset it"),
             new CommandReply(
                     new Rejection(Rejection.Reason.NOT_READY, "wait"),
-                    new TopicState(TOPIC, "t", List.of(0, 1), 3, new TreeMap<>(Map.of("a", "b")), 5),
+                    new TopicState(TOPIC, "t", List.of(0, 1), 3, new TreeMap<>(Map.of("a", "b")), 5, null),
                     6,
                     7));
 

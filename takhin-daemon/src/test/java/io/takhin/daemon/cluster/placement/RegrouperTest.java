@@ -40,7 +40,7 @@ class RegrouperTest implements Regrouper.DataGroups {
     void addAGroup() {
         decide(new MetadataCommand.FormatCluster("Fh3kS9vQTl2bXn0w", 1));
         decide(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
-        decide(new MetadataCommand.CreateTopic(ORDERS, "orders", 4, 3, Map.of(), 0));
+        decide(new MetadataCommand.CreateTopic(ORDERS, "orders", 4, 3, Map.of(), 0, null));
         decide(new MetadataCommand.Balance(true, NODES));
         decide(new MetadataCommand.PlaceGroups(
                 List.of(GroupPlacement.first(1, NODES, 3, new GroupSeed(List.of(), 9), 0))));

@@ -131,7 +131,8 @@ final class SimulatedYears {
                         partitions,
                         Math.min(replicas, cluster.hosts().size()),
                         Map.of(),
-                        0));
+                        0,
+                        null));
                 cluster.producers().prefer(List.of(new PartitionId(id, random.nextInt(partitions))));
             } else {
                 return;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class MetadataImageTest {
 
     private static TopicState topic(long id, String name) {
-        return new TopicState(new TopicId(0, id), name, List.of(0, 0), 1, new TreeMap<>(), 5);
+        return new TopicState(new TopicId(0, id), name, List.of(0, 0), 1, new TreeMap<>(), 5, null);
     }
 
     @Test

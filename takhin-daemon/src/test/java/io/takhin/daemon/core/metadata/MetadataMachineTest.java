@@ -29,7 +29,7 @@ class MetadataMachineTest {
     private static final MetadataImage WITH_ORDERS = after(CLUSTER, create(ORDERS, "orders", 4));
 
     private static CreateTopic create(TopicId id, String name, int partitions) {
-        return new CreateTopic(id, name, partitions, 1, Map.of(), 5);
+        return new CreateTopic(id, name, partitions, 1, Map.of(), 5, null);
     }
 
     private static MetadataImage after(MetadataImage image, MetadataCommand command) {
@@ -85,7 +85,7 @@ class MetadataMachineTest {
                 refused(WITH_ORDERS, create(other, "new", MetadataMachine.PARTITIONS_MAX + 1)));
         assertEquals(
                 Reason.INVALID_REPLICATION_FACTOR,
-                refused(WITH_ORDERS, new CreateTopic(other, "new", 1, 0, Map.of(), 5)));
+                refused(WITH_ORDERS, new CreateTopic(other, "new", 1, 0, Map.of(), 5, null)));
         var dotted = after(CLUSTER, create(other, "a.b", 1));
         assertEquals(Reason.INVALID_TOPIC, refused(dotted, create(ORDERS, "a_b", 1)));
     }
@@ -97,7 +97,7 @@ class MetadataMachineTest {
         var longest = Map.of("k", "v".repeat(MetadataMachine.CONFIG_CHARS_MAX - 1));
 
         // Then
-        assertEquals(Reason.INVALID_CONFIG, refused(CLUSTER, new CreateTopic(ORDERS, "orders", 1, 1, tooLong, 5)));
+        assertEquals(Reason.INVALID_CONFIG, refused(CLUSTER, new CreateTopic(ORDERS, "orders", 1, 1, tooLong, 5, null)));
         assertEquals(Reason.INVALID_CONFIG, refused(WITH_ORDERS, new AlterConfigs(ORDERS, tooLong, List.of())));
         var full = after(WITH_ORDERS, new AlterConfigs(ORDERS, longest, List.of()));
         assertEquals(Reason.INVALID_CONFIG, refused(full, new AlterConfigs(ORDERS, Map.of("l", ""), List.of())));

@@ -153,7 +153,7 @@ class PlacementPlannerTest {
     private void format(int groups, int replicationFactor) {
         decide(new MetadataCommand.FormatCluster("Fh3kS9vQTl2bXn0w", groups));
         decide(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
-        decide(new MetadataCommand.CreateTopic(ORDERS, "orders", 12, replicationFactor, Map.of(), 0));
+        decide(new MetadataCommand.CreateTopic(ORDERS, "orders", 12, replicationFactor, Map.of(), 0, null));
     }
 
     private void grow() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class DataGroupImageTest {
 
     private static final TopicState TOPIC =
-            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 1, new TreeMap<>(), 5);
+            new TopicState(new TopicId(1, 2), "orders", List.of(0, 0), 1, new TreeMap<>(), 5, null);
 
     private static PartitionState with(Long... producers) {
         var state = new ProducerState(0, List.of(), 0, 0);
