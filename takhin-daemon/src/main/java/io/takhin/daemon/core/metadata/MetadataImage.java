@@ -178,13 +178,7 @@ public final class MetadataImage {
                 new MetadataImage(
                         level, clusterId, dataGroups, nextProducerId, control, security, topics, ids, collisionKeys);
             case TopicCreated(var topic) ->
-                new MetadataImage(
-                        featureLevel,
-                        clusterId,
-                        dataGroups,
-                        nextProducerId,
-                        control,
-                        security,
+                withTopics(
                         topics.plus(topic.id(), topic),
                         ids.plus(topic.name(), topic.id()),
                         collisionKeys.plus(TopicNames.collisionKey(topic.name()), topic.name()));
@@ -297,28 +291,19 @@ public final class MetadataImage {
     }
 
     private MetadataImage replacing(TopicState topic) {
-        return new MetadataImage(
-                featureLevel,
-                clusterId,
-                dataGroups,
-                nextProducerId,
-                control,
-                security,
-                topics.plus(topic.id(), topic),
-                ids,
-                collisionKeys);
+        return withTopics(topics.plus(topic.id(), topic), ids, collisionKeys);
     }
 
     private MetadataImage without(TopicState topic) {
-        return new MetadataImage(
-                featureLevel,
-                clusterId,
-                dataGroups,
-                nextProducerId,
-                control,
-                security,
+        return withTopics(
                 topics.minus(topic.id()),
                 ids.minus(topic.name()),
                 collisionKeys.minus(TopicNames.collisionKey(topic.name())));
+    }
+
+    private MetadataImage withTopics(
+            PMap<TopicId, TopicState> newTopics, PMap<String, TopicId> newIds, PMap<String, String> newKeys) {
+        return new MetadataImage(
+                featureLevel, clusterId, dataGroups, nextProducerId, control, security, newTopics, newIds, newKeys);
     }
 }
