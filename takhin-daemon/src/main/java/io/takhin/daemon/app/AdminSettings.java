@@ -27,7 +27,6 @@ final class AdminSettings {
     /**
      * The options of a node's admin listener.
      *
-     * @param data the data directory
      * @throws TakhinException with USAGE if the host is unknown
      */
     static AdminOptions of(

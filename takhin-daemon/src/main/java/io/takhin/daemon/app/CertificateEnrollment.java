@@ -43,7 +43,6 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
     /**
      * Prepares a node of a cluster before it connects to others.
      *
-     * @param data the data directory
      * @param raft the node's Raft address, HOST:PORT
      * @return the cluster's key, if the node has one
      * @throws TakhinException with USAGE if a file is invalid, or if a new cluster would be open to a network;

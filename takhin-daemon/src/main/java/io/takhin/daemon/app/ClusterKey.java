@@ -15,9 +15,6 @@ import java.util.regex.Pattern;
  * certificate in PEM
  * private key in PEM
  * </pre>
- *
- * @param clusterId the cluster's id
- * @param authority its certificate authority
  */
 public record ClusterKey(String clusterId, Authority authority) {
 

@@ -28,9 +28,6 @@ public final class DirectoryRecovery {
     /**
      * The content of a node's directory.
      *
-     * @param directory the directory
-     * @param nodeId its node
-     * @param clusterId its cluster
      * @param recoveries the number of forced recoveries of the cluster
      * @param groups the state of each Raft group
      */
@@ -44,7 +41,6 @@ public final class DirectoryRecovery {
     /**
      * The state of a Raft group in a node's directory.
      *
-     * @param name the group's name
      * @param term the node's current term
      * @param lastTerm the term of its last entry
      * @param lastIndex the index of its last entry
@@ -62,7 +58,6 @@ public final class DirectoryRecovery {
     /**
      * The content of several directories.
      *
-     * @param nodes the nodes
      * @param best the node with the most up-to-date data
      * @param lost the entries of other nodes that would be lost with it
      * @param empty the directories without data of a cluster

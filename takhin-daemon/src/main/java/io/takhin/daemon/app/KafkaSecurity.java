@@ -51,7 +51,6 @@ final class KafkaSecurity {
     /**
      * Reads the files of a listener.
      *
-     * @param name the listener's name
      * @param certificate the certificate that the cluster issued to the node, used if the configuration names none
      * @throws TakhinException with USAGE and all problems: missing settings, settings without effect, and files that
      *     can't be read or are accessible to others

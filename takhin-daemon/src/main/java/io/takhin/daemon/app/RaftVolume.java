@@ -22,7 +22,6 @@ final class RaftVolume {
     /**
      * Creates the Raft log's directory {@code raft} in {@code raft.dir} and the link to it, or checks that they exist.
      *
-     * @param data the data directory
      * @param configured {@code raft.dir}, empty for the data directory
      * @throws TakhinException with REFUSED if the log is missing, is elsewhere, or belongs to another node; nothing is
      *     changed then

@@ -41,7 +41,6 @@ final class PeerRequestHandler implements PeerMessageHandler {
     /**
      * The collaborators, which exist only after the node was opened.
      *
-     * @param groups the Raft groups
      * @param links answers calls between protocol handlers
      * @param admin answers questions about the node and its replicas
      * @param space refuses appends while the disk is too full

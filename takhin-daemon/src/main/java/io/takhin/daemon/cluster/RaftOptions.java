@@ -81,8 +81,6 @@ public record RaftOptions(
      * Timeouts, and retention of the Raft log.
      *
      * @param electionMin minimum election timeout; the heartbeat interval is half of it
-     * @param electionMax maximum election timeout
-     * @param checkpointInterval time between checkpoints
      * @param checkpointBytes applied bytes after which a checkpoint is written earlier
      * @param retentionInterval how often leaders look for expired records and producers
      * @param producerExpiry how long a producer without batches is remembered

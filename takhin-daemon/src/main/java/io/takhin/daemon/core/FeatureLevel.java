@@ -101,7 +101,6 @@ public final class FeatureLevel {
     /**
      * Returns a level that this release supports.
      *
-     * @param level the level
      * @param release a release that supports it, null if unknown
      * @throws UnsupportedLevelException if this release does not
      */

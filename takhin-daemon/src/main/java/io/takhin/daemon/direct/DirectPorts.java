@@ -15,7 +15,6 @@ import java.time.Clock;
  * @param logs the partition logs, not opened yet
  * @param rules validates topic configs
  * @param store the metadata
- * @param commands the command log
  * @param disk free space of the disk with the logs
  * @param faults receives failures
  * @param clock the wall clock, for creation times

@@ -23,8 +23,6 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * @param index index of the last command in the map
- * @param clusterId the cluster's id
- * @param dataGroups number of data groups
  * @param nextProducerId the next producer id to allocate
  * @param control cluster-wide settings
  * @param security users, ACLs and tokens
@@ -32,7 +30,6 @@ import java.util.zip.CRC32C;
  * @param entries number of topics in the map
  * @param capacity number of entries for which the file was created
  * @param digest combined checksum of all entries, independent of their order
- * @param featureLevel the cluster's feature level
  * @param checkpoint the checksum of the checkpoint that the map is equal to, 0 for none
  */
 record CleanMark(

@@ -48,8 +48,6 @@ public final class MetricsReader implements AutoCloseable {
     /**
      * Properties of the node that a reading includes.
      *
-     * @param version version of the program
-     * @param dataDir the data directory
      * @param reserveBytes minimum free disk space; below it, writes are rejected
      * @param adminConnectionsMax maximum number of connections of admin clients
      */
@@ -58,13 +56,11 @@ public final class MetricsReader implements AutoCloseable {
     /**
      * Sources of metrics besides the backend. Thread-safe; never block.
      *
-     * @param memory the memory pools
      * @param audit denied requests and failed logins
      * @param kafkaConnections number of connections of Kafka clients
      * @param kafkaConnectionsMax its current limit
      * @param throttledMs total time for which Kafka clients were throttled
      * @param certificates the certificates that the node presents
-     * @param groups the consumer groups
      * @param repairedReplicas number of damaged replicas that were repaired since the start
      * @param backup what the node stores in the continuous backup, if there is one
      * @param limits the limits of this process and their usage

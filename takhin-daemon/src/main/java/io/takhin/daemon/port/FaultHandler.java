@@ -16,7 +16,6 @@ public interface FaultHandler {
      * An invalid committed entry was skipped, on every replica. The node continues and reports it until an operator
      * acknowledges it.
      *
-     * @param group the Raft group
      * @param index the entry's index in its log
      */
     void entrySkipped(String group, long index, Throwable cause);

@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * The node that a certificate names, as the URI {@code takhin://CLUSTER/ID} among its alternative names.
- *
- * @param clusterId the cluster's id
- */
+/** The node that a certificate names, as the URI {@code takhin://CLUSTER/ID} among its alternative names. */
 public record NodeName(String clusterId, int nodeId) {
 
     private static final int URI = 6;

@@ -16,7 +16,6 @@ import java.util.Collection;
  * The permissions of a request's sender. Methods throw a {@link TakhinException} if a permission is missing:
  * UNAUTHENTICATED for anonymous clients, otherwise UNAUTHORIZED.
  *
- * @param access the permissions
  * @param anonymous records anonymous senders
  * @param caller the sender
  */

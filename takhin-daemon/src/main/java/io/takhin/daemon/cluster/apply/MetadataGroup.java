@@ -45,7 +45,6 @@ public final class MetadataGroup implements ClusterMachine {
      * An image with its log index.
      *
      * @param index the last entry in it
-     * @param image the image
      */
     public record At(long index, MetadataImage image) {}
 

@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 /**
  * A data group whose replica on this node may come and go.
  *
- * @param id its id
  * @param name its name in messages
  * @param nodeId the id of this node
  * @param here the replica on this node, if there is one

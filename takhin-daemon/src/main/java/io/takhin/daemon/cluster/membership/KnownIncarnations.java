@@ -36,7 +36,6 @@ public final class KnownIncarnations {
     /**
      * The content of the file, by node id as text.
      *
-     * @param incarnations the incarnations
      * @param joined when other nodes were added, as {@link PeerIdentity#joinedIndex}
      */
     record Content(Map<String, String> incarnations, Map<String, Long> joined) {

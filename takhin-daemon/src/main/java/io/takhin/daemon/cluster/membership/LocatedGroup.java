@@ -10,11 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Raft group of the cluster as known to this node, which may have no replica of it.
  *
- * @param id its id
  * @param name its name in messages
  * @param leader its leader, empty if unknown
  * @param term its term, -1 if unknown
- * @param members its members
  */
 public record LocatedGroup(UUID id, String name, Optional<RaftMember> leader, long term, List<RaftMember> members) {
 

@@ -27,7 +27,6 @@ final class MemberProcesses {
      *
      * @param start the random id of the process
      * @param incarnation the incarnation of its directory
-     * @param address its address
      * @param sessions its open connections to this node
      * @param heardNanos time of the last contact
      * @param committed the commit index it knew, by group

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status that a node reports to its peers: its identity, and its view of the cluster.
  *
- * @param nodeId its id
  * @param kafka its address for Kafka clients, empty without a listener
  * @param admin its address for admin clients, empty without a listener
  * @param version its version, for users
@@ -143,8 +142,6 @@ public record NodeStatus(
      *
      * @param index the log index of this configuration
      * @param applied whether it is committed, and all entries before it are applied
-     * @param voters the voters
-     * @param listeners the listeners
      * @param coming the nodes that belong to some step of the membership change in progress
      */
     public record Configuration(
@@ -193,7 +190,6 @@ public record NodeStatus(
     /**
      * A follower.
      *
-     * @param nodeId the node's id
      * @param matchIndex the last entry that its log has in common with the leader's
      * @param silentMs time since its last reply to the leader, in ms
      */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * A file {@code removed.json} in a data directory whose node was removed from its cluster. Such a node must not start
  * before the directory is reset: with its old votes it could be counted twice.
  *
- * @param nodeId the node
  * @param clusterId the cluster it was removed from
  * @param index the log index of the configuration without it
  * @param copied whether a remaining voter had good replicas of all partitions, null from older versions

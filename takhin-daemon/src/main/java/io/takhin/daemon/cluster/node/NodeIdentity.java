@@ -19,8 +19,6 @@ import java.util.Optional;
  * <p>An initial voter starts in stage ASKING, until its peers admit it. Other nodes, and an only initial voter, start
  * as MEMBER. A FORMED node has Raft logs, and does not start without them.
  *
- * @param nodeId the node
- * @param clusterId its cluster
  * @param dataGroups the cluster's number of data groups
  * @param initialVoters the initial voters, each {@code ID@HOST:PORT}; empty for a node that was added later
  * @param incarnation a random id of the directory: a node that returns with another one has lost its data

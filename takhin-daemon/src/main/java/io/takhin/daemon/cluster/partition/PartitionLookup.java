@@ -18,8 +18,6 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
     /**
      * An open partition.
      *
-     * @param topic its topic
-     * @param group its Raft group
      * @param log this node's replica
      */
     public record Open(TopicState topic, DataGroupMember group, ReplicaLog log) {}
@@ -27,7 +25,6 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
     /**
      * An existing partition, which this node may not have opened yet.
      *
-     * @param topic its topic
      * @param number the number of its data group
      * @param group its Raft group; empty if this node has no replica of it
      */

@@ -6,13 +6,11 @@ import java.util.List;
 /**
  * The state of a Raft group in the directory of a stopped node.
  *
- * @param name its name
  * @param term the node's current term
  * @param lastTerm the term of its last entry
  * @param lastIndex the index of its last entry, -1 without entries
  * @param checkpointIndex the index of its newest checkpoint, -1 without one: entries up to it are committed
  * @param voters the voters in the newest configuration
- * @param listeners the listeners
  * @param incomplete the partitions that lack records on this node, {@code TOPIC-PARTITION} each
  */
 public record OfflineRaftGroup(

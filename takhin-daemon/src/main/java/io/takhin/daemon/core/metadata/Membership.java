@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 /**
  * The members of a cluster, by id.
  *
- * @param voters the voters
  * @param listeners the non-voting members
  */
 public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) {

@@ -11,7 +11,6 @@ import java.util.List;
  *    └─────────┴── deadline ──► rolling back ──► ended
  * </pre>
  *
- * @param id its id
  * @param what the request, for users
  * @param steps the membership after each step
  * @param step the current step, from 0

@@ -146,7 +146,6 @@ public sealed interface MetadataCommand {
     /**
      * Changes users, ACLs, tokens or certificates.
      *
-     * @param change the change
      * @param secret a random secret for a cluster that has none yet; base64
      */
     record ChangeSecurity(SecurityChange change, String secret) implements MetadataCommand {

@@ -3,7 +3,6 @@ package io.takhin.daemon.core.metadata;
 /**
  * A node and its address for peers.
  *
- * @param id its id
  * @param raft its permanent Raft address, host:port
  */
 public record NodeAddress(int id, String raft) {}

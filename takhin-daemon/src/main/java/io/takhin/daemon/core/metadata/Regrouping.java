@@ -11,7 +11,6 @@ import java.util.List;
  *
  * @param from the number of the present group
  * @param to the number of the next group
- * @param partitions the partitions
  */
 public record Regrouping(int from, int to, List<PartitionId> partitions) {
 

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * A topic in the metadata.
  *
  * @param id its permanent id
- * @param name its name
  * @param groups the data group of each partition, by partition number; it changes when a data group is split or
  *     replaced
  * @param replicationFactor the requested replication factor, 1 or more

@@ -46,7 +46,6 @@ public record AppendEntry(long nowMs, List<Item> items) {
     /**
      * Batches for one partition.
      *
-     * @param partition the partition
      * @param origin who produced them
      * @param batches from position to limit
      */

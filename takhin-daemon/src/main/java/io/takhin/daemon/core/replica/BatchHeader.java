@@ -14,7 +14,6 @@ import java.util.zip.CRC32C;
  * @param control whether it contains a transaction marker
  * @param lastOffsetDelta the last record's offset minus the first's
  * @param producerId the producer, -1 for none
- * @param producerEpoch its epoch
  * @param baseSequence the first record's sequence number, -1 for none
  */
 public record BatchHeader(

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * The body of a data group's checkpoint. The records are in the partition logs.
  *
  * @param group the number of the data group
- * @param topics its topics
  * @param featureLevel the feature level that it needs, null for the first one
  */
 public record DataCheckpoint(
@@ -42,8 +41,6 @@ public record DataCheckpoint(
     /**
      * A partition.
      *
-     * @param partition its number
-     * @param startOffset the first offset
      * @param endOffset the offset after the last record
      * @param producers its producers by id, as text
      * @param incomplete true if this node's log lacks records before the end offset, null otherwise

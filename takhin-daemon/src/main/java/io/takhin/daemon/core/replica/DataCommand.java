@@ -73,7 +73,6 @@ public sealed interface DataCommand {
      * The start of a partition.
      *
      * @param id the topic
-     * @param partition the partition's number
      * @param startOffset the first offset
      */
     record Start(TopicId id, int partition, long startOffset) {}

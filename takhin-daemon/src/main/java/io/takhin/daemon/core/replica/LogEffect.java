@@ -14,12 +14,7 @@ public sealed interface LogEffect {
     /** Closes a topic. */
     record Drop(TopicState topic) implements LogEffect {}
 
-    /**
-     * Continues partitions that another data group has released. Their logs may be on this node.
-     *
-     * @param topic their topic
-     * @param partitions the partitions
-     */
+    /** Continues partitions that another data group has released. Their logs may be on this node. */
     record Adopt(TopicState topic, List<PartitionId> partitions) implements LogEffect {
         /** Copies the list. */
         public Adopt {
@@ -37,9 +32,7 @@ public sealed interface LogEffect {
     /**
      * Appends batches.
      *
-     * @param partition the partition
      * @param batches from position to limit; offsets and leader epochs are not set yet
-     * @param headers their headers
      * @param leaderEpoch the term of the entry
      * @param before the partition's state before
      * @param after the partition's state after

@@ -4,7 +4,6 @@ package io.takhin.daemon.core.replica;
  * The state of a partition according to its Raft group's log: the next entry is checked against it, and every replica's
  * files reach it.
  *
- * @param startOffset the first offset
  * @param endOffset the offset after the last record
  * @param producers the state of its producers
  * @param released whether the partition moves to another data group, so that this one appends nothing more to it

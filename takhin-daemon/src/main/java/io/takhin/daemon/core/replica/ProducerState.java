@@ -37,8 +37,6 @@ public record ProducerState(int epoch, List<Batch> batches, int earlier, long la
      *
      * @param firstSequence its first record's sequence number
      * @param lastSequence its last record's sequence number
-     * @param baseOffset its first record's offset
-     * @param lastOffset its last record's offset
      */
     public record Batch(int firstSequence, int lastSequence, long baseOffset, long lastOffset) {}
 

@@ -6,11 +6,7 @@ import java.util.Map;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/**
- * The state of a partition's producers. Immutable, so a checkpoint can use it while appends continue.
- *
- * @param byId the producers by id
- */
+/** The state of a partition's producers. Immutable, so a checkpoint can use it while appends continue. */
 public record Producers(PMap<Long, ProducerState> byId) {
 
     /** No producers. */

@@ -3,7 +3,6 @@ package io.takhin.daemon.core.security;
 /**
  * Permission for one node to join the cluster, once.
  *
- * @param nodeId the node's id
  * @param hash SHA-256 of the token's secret, base64
  * @param createdAtMs creation time, in ms since the epoch
  * @param expiresAtMs expiry time, in ms since the epoch

@@ -4,7 +4,6 @@ package io.takhin.daemon.core.security;
  * The stored keys of a password (RFC 5802 §3). They verify the password but can't be used to log in. All components
  * except the count are base64.
  *
- * @param salt the salt
  * @param storedKey StoredKey
  * @param serverKey ServerKey
  * @param iterations the number of hash iterations

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Users, permissions, tokens, certificates and quotas of the cluster.
  *
- * @param authorization the authorization mode
  * @param secret derives the salts of unknown users, so that user names can't be enumerated; base64, empty before the
  *     first change
  * @param users the SCRAM keys of each user, by name and Kafka's name of the mechanism

@@ -31,10 +31,6 @@ public interface ResourceConfigs {
         return CompletableFuture.completedFuture(describe(resource));
     }
 
-    /**
-     * Changes configs of a resource. They are in effect when the future completes.
-     *
-     * @param validateOnly validate without changing anything
-     */
+    /** Changes configs of a resource. They are in effect when the future completes. */
     CompletableFuture<ApiError> alter(String resource, ConfigChange change, boolean validateOnly);
 }

@@ -7,7 +7,6 @@ import org.apache.kafka.common.Uuid;
  *
  * @param topicId the topic id; zero before version 13
  * @param name the topic name; empty from version 13 on
- * @param partition the partition number
  */
 record FetchKey(Uuid topicId, String name, int partition) {
 

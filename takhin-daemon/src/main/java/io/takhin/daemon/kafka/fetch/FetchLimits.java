@@ -8,6 +8,5 @@ import io.takhin.daemon.port.log.Isolation;
  * @param bytesMin minimum size to wait for
  * @param bytesMax maximum size, which only a single larger batch may exceed
  * @param waitMsMax maximum time to wait for {@code bytesMin}
- * @param isolation the isolation level
  */
 record FetchLimits(int bytesMin, int bytesMax, long waitMsMax, Isolation isolation) {}

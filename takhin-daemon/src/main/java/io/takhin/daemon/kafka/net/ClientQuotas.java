@@ -120,7 +120,6 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
     /**
      * Called when a request has been handled.
      *
-     * @param requestBytes size of the request
      * @param response the response, null if the client expects none
      * @param threadNs processing time of the request
      * @return how long to throttle the client, in ms

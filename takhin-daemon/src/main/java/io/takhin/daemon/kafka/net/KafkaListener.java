@@ -79,7 +79,6 @@ final class KafkaListener implements AutoCloseable {
      * @param connections counts connections, including those of other listeners
      * @param memory counts memory for requests, including those of other listeners
      * @param slowRequests handles requests that take long
-     * @param quotas the quotas of clients
      * @throws IOException if it can't be bound; the message contains the address
      * @throws IllegalArgumentException if the security settings are invalid
      */

@@ -14,7 +14,6 @@ import java.time.Duration;
  * @param inFlightMax maximum number of unanswered requests of a connection; at the limit it is not read
  * @param idleMax a connection without traffic is closed after this time
  * @param receiveMax timeout for the first request of a connection, and from the first to the last byte of a request
- * @param connectionsMax maximum number of connections
  * @param connectionsPerIpMax maximum number of connections from one address
  */
 public record ListenerLimits(

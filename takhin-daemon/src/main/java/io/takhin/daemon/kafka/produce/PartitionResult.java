@@ -16,7 +16,6 @@ import org.apache.kafka.common.requests.ApiError;
  *
  * @param name the topic name from the request, empty if it has an id
  * @param topicId the topic id from the request, zero if it has a name
- * @param index the partition number
  * @param partition the partition id, if known
  * @param error why the append failed
  * @param invalidRecords the invalid records, if the error is caused by individual records

@@ -54,18 +54,12 @@ public interface ConsumerGroupAdmin {
      * A member.
      *
      * @param instance its group.instance.id (KIP-345)
-     * @param client its client id
      * @param host its last client address
      * @param assigned its assigned partitions, in no particular order
      */
     record Member(String id, Optional<String> instance, String client, String host, List<NamedPartition> assigned) {}
 
-    /**
-     * A partition identified by its topic's name, as consumer groups do; the topic may no longer exist.
-     *
-     * @param topic the topic's name
-     * @param partition its number
-     */
+    /** A partition identified by its topic's name, as consumer groups do; the topic may no longer exist. */
     record NamedPartition(String topic, int partition) {}
 
     /**

@@ -80,7 +80,6 @@ public final class ClientAppends {
          * Appends as {@link RecordBatches#append}. Fails with the exception of the {@link TransactionalAppends} if the
          * coordinator refuses.
          *
-         * @param partition the partition's number
          * @param transaction the transaction that the client names, null for none
          */
         public CompletableFuture<Outcome<Appended>> append(

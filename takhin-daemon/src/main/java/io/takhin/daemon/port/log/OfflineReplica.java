@@ -9,7 +9,6 @@ import java.util.List;
  * A partition whose log on this node is unusable until the cause is fixed. The partition's other replicas are not
  * affected.
  *
- * @param partition which
  * @param cause the class of the failure
  * @param reason what failed, for people
  */

@@ -8,8 +8,6 @@ import java.util.OptionalInt;
  *
  * @param leader the leader's node id, if known; this node's only once it has everything that was acknowledged before
  * @param replicas the nodes with a replica
- * @param inSync the in-sync replicas
- * @param startOffset the first offset
  * @param highWatermark the offset after the last committed record
  * @param lastStableOffset the limit for read-committed readers
  * @param sizeBytes total size of its segments, in bytes

@@ -7,6 +7,5 @@ package io.takhin.daemon.port.log;
  * @param bytesMax maximum number of bytes, 1 or more
  * @param atLeastOneBatch whether to return a first batch larger than {@code bytesMax}, so that the reader can always
  *     make progress (KIP-74)
- * @param isolation the isolation level
  */
 public record ReadRequest(long offset, int bytesMax, boolean atLeastOneBatch, Isolation isolation) {}

@@ -6,7 +6,6 @@ import java.util.List;
  * The result of a read.
  *
  * @param records the batches, still in the file; empty if the first one is larger than the limit
- * @param startOffset the log's first offset
  * @param highWatermark the offset after the last committed record
  * @param lastStableOffset the first offset of an open transaction, otherwise the high watermark
  * @param aborted the aborted transactions among the records, for read-committed readers

@@ -13,8 +13,6 @@ import java.util.Optional;
 /**
  * A bearer token: {@code takhin_ID.SECRET}. The cluster stores a hash of the secret under the id. The secret has 256
  * random bits. The prefix lets secret scanners recognise the token.
- *
- * @param secret its secret part
  */
 public record TokenText(String id, String secret) {
 
