@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.Limit;
 import io.takhin.common.config.Setting;
@@ -127,7 +128,7 @@ class LimitsReferenceTest {
     }
 
     private static Stream<String> constants() {
-        var fields = new ClassFileImporter()
+        var fields = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages("io.takhin").stream()
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.isAnnotatedWith(Limit.class))
