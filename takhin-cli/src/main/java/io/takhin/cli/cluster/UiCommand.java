@@ -19,8 +19,7 @@ import java.io.IOException;
 /** {@code ui}. */
 public record UiCommand(Clients clients) implements Command {
 
-    private static final View<Page> VIEW =
-            View.line(Page::url, Page::url);
+    private static final View<Page> VIEW = View.line(Page::url, Page::url);
 
     @Doc("The page of the cluster for browsers.")
     record Page(@Doc("Its address.") String url) {}

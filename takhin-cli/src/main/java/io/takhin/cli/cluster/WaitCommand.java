@@ -32,7 +32,8 @@ public record WaitCommand(Clients clients) implements Command {
             new Completes.Words(List.of("ready", "leader", "members=", "in-sync", "topic=", "caught-up=")),
             word -> Map.entry(word, Condition.parse(word)));
 
-    private static final View<WaitResult> VIEW = View.line(WaitResult::condition, result -> result.condition() + ": " + result.observed());
+    private static final View<WaitResult> VIEW =
+            View.line(WaitResult::condition, result -> result.condition() + ": " + result.observed());
 
     /** State of the wait; used only by the command's thread. After two seconds each change is printed. */
     private static final class Progress {

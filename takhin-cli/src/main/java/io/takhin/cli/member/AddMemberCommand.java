@@ -46,10 +46,7 @@ public record AddMemberCommand(Clients clients, boolean listener) implements Com
         return builder.details("Start the new node first, with --raft, an empty directory and no"
                         + " --initial-voters: it then waits to be added.")
                 .arguments(ID, ADDRESS)
-                .options(
-                        listener
-                                ? new Option<?>[] {DryRun.OPTION}
-                                : new Option<?>[] {KEEP_LISTENER, DryRun.OPTION})
+                .options(listener ? new Option<?>[] {DryRun.OPTION} : new Option<?>[] {KEEP_LISTENER, DryRun.OPTION})
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .output(MembershipReply.class)
                 .build();

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * @param lines creates the runner of command lines, given the terminal that they can use
  * @param releaseSignals called before the first prompt, because Ctrl-C then cancels only the running command
  */
-public record ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lines> lines, Runnable releaseSignals) implements Command {
+public record ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lines> lines, Runnable releaseSignals)
+        implements Command {
 
     @Override
     public Description description() {

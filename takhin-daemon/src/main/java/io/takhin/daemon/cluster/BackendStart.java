@@ -5,7 +5,7 @@ import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.membership.RemovedMark;
-import io.takhin.daemon.cluster.node.HostedGroups;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
@@ -49,7 +49,7 @@ public final class BackendStart {
             throws IOException {
         RemovedMark.refuse(options.directory());
         var identity = NodeIdentity.claim(options);
-        var hosted = HostedGroups.in(options.directory(), options.dataGroups());
+        var hosted = HostedDataGroups.in(options.directory(), options.dataGroups());
         var ids = new RaftGroupIds(options.clusterId(), hosted.open(), identity.recoveries());
         var incarnations = new KnownIncarnations(options.directory(), identity.initialVoters(), options.dataGroups());
         var registry = new PeerRegistry(identity, options, incarnations, ports.clock());

@@ -7,7 +7,7 @@ import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.raft.RaftMember;
@@ -101,7 +101,7 @@ record ClusterStatus(
     }
 
     /** The cluster has too few nodes for the replicas that topics ask for. */
-    private Optional<NodeCondition.Problem> shortage(GroupPlacement placement) {
+    private Optional<NodeCondition.Problem> shortage(DataGroupPlacement placement) {
         boolean balancing = groups.image().control().placement().balancing();
         int nodes = placement.nodes().size();
         return nodes >= placement.replicas()
@@ -114,7 +114,7 @@ record ClusterStatus(
     }
 
     /** Data groups with replicas on some of the nodes can lose their majority while the cluster has one. */
-    private Optional<NodeCondition.Problem> lostMajority(GroupPlacement placement) {
+    private Optional<NodeCondition.Problem> lostMajority(DataGroupPlacement placement) {
         var members = locations.of(placement.group()).members();
         var lost = members.stream().filter(node -> !monitor.alive(node)).toList();
         return members.size() - lost.size() > members.size() / 2 || members.isEmpty()

@@ -7,7 +7,7 @@ import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
-import io.takhin.daemon.cluster.node.HostedGroups;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupDirectories;
@@ -24,7 +24,7 @@ import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -101,7 +101,7 @@ public final class RaftBackend implements Backend {
             RaftOptions options,
             RaftPorts ports,
             RaftGroupIds ids,
-            HostedGroups hosted,
+            HostedDataGroups hosted,
             RaftEvents events,
             NodeThreads threads,
             RaftGroupReplicas replicas,
@@ -184,7 +184,8 @@ public final class RaftBackend implements Backend {
     @Override
     public CompletableFuture<Outcome<TopicState>> createTopic(NewTopic topic, ChangeOptions how) {
         int partitions = topic.partitions() == NewTopic.DEFAULT ? options.partitions() : topic.partitions();
-        int replicas = topic.replicationFactor() == NewTopic.DEFAULT ? options.replicationFactor() : topic.replicationFactor();
+        int replicas =
+                topic.replicationFactor() == NewTopic.DEFAULT ? options.replicationFactor() : topic.replicationFactor();
         return open(() -> grow(partitions, replicas, () -> changes.create(topic, how)));
     }
 
@@ -274,7 +275,7 @@ public final class RaftBackend implements Backend {
     @Override
     public CompletableFuture<Map<String, Long>> sizesElsewhere() {
         return elsewhere.sizes(metadata().control().placed().stream()
-                .map(GroupPlacement::group)
+                .map(DataGroupPlacement::group)
                 .filter(group -> groups.serving(group).isEmpty())
                 .toList());
     }
@@ -380,7 +381,8 @@ public final class RaftBackend implements Backend {
     }
 
     /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
-    private <T> CompletableFuture<Outcome<T>> grow(int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
+    private <T> CompletableFuture<Outcome<T>> grow(
+            int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
         return ports.space()
                 .refusal()
                 .or(() -> admin.capacityRefusal(partitions, replicas))

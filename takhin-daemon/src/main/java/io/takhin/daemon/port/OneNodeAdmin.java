@@ -29,7 +29,8 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Administration of a node without consensus: its cluster can be described, but has no members to change. */
-public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLevel, Raise raise) implements ClusterAdmin {
+public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLevel, Raise raise)
+        implements ClusterAdmin {
 
     /** Raises the feature level. */
     @FunctionalInterface

@@ -1,6 +1,5 @@
 package io.takhin.daemon.storage;
 
-
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;

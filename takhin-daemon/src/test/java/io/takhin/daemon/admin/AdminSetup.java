@@ -56,7 +56,7 @@ final class AdminSetup implements AutoCloseable {
             Duration.ofMillis(200));
 
     final FakeBackend backend = new FakeBackend();
-    final FakeGroups groups = new FakeGroups();
+    final FakeConsumerGroups groups = new FakeConsumerGroups();
     final ClientQuotas quotas = new ClientQuotas();
     final PasswordLogins logins = new PasswordLogins(new ScramPasswords());
     AdminServer server;

@@ -75,7 +75,7 @@ class RecordReadHandlerTest {
                     backend,
                     backend::open,
                     backend,
-                    FakeGroups::new,
+                    FakeConsumerGroups::new,
                     () -> CompletableFuture.completedFuture(new TransactionList.Reply(List.of())),
                     new FakeRules(),
                     DecompressedSize::exceeds),

@@ -1,7 +1,5 @@
 package io.takhin.daemon.app;
 
-import java.util.Optional;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,6 +40,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -87,7 +86,8 @@ class DirectoryRestoreTest {
 
             // When
             var full = assertThrows(
-                    TakhinException.class, () -> DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {}));
+                    TakhinException.class,
+                    () -> DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {}));
             disks.empty();
             var restored = DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {});
 

@@ -1,7 +1,5 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.common.net.NodeTls;
-
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;
 import static io.takhin.daemon.port.Records.durable;
@@ -13,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.ChangeOptions;

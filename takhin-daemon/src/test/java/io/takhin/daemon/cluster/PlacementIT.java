@@ -21,7 +21,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.cluster.placement.GroupRecovery;
+import io.takhin.daemon.cluster.placement.DataGroupRecovery;
 import io.takhin.daemon.cluster.placement.PlacementDriver;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.Outcome;
@@ -346,13 +346,13 @@ class PlacementIT {
     }
 
     /** The recovery of a node, with other connections to its peers. */
-    private static GroupRecovery recovery(RaftBackend node, Peers peers) {
+    private static DataGroupRecovery recovery(RaftBackend node, Peers peers) {
         var admin = (RaftAdmin) node.admin();
         var groups = node.raftGroups();
         var metadata = new MetadataClient(groups.metadata());
         var ids = new RaftGroupIds(node.metadata().clusterId(), List.of(), 0);
         var driver = new PlacementDriver(
                 groups, admin.monitor(), admin.locations(), metadata, ids, peers, TIMEOUT, admin::status);
-        return new GroupRecovery(groups, admin.monitor(), metadata, driver, ids, peers);
+        return new DataGroupRecovery(groups, admin.monitor(), metadata, driver, ids, peers);
     }
 }

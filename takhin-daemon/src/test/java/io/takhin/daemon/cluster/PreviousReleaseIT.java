@@ -1,11 +1,10 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.common.net.NodeTls;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.cluster.ClusterUpgrade;
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.port.ChangeOptions;

@@ -1,8 +1,7 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.common.net.NodeTls;
-
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;

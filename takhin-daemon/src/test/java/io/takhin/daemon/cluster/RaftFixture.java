@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster;
 
 import io.takhin.common.net.NodeTls;
-
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.HeapMetadataStore;
@@ -109,7 +108,8 @@ final class RaftFixture {
     }
 
     static RaftOptions options(int id, String address, Path data, int dataGroups, Map<Integer, String> voters) {
-        return new RaftOptions(id, address, address, CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning(), NodeTls.NONE);
+        return new RaftOptions(
+                id, address, address, CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning(), NodeTls.NONE);
     }
 
     static RaftOptions withTuning(RaftOptions o, RaftOptions.Tuning tuning) {

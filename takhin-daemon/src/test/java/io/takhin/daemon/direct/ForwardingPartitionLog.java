@@ -1,16 +1,15 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
-
-import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.Appended;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

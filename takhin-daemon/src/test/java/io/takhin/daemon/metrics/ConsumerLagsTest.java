@@ -14,7 +14,7 @@ class ConsumerLagsTest {
     private static final long START_MS = 1_000_000;
 
     private final ScriptedBackend backend = new ScriptedBackend("orders", "clicks");
-    private final ScriptedGroups groups = new ScriptedGroups();
+    private final ScriptedConsumerGroups groups = new ScriptedConsumerGroups();
     private long nowMs = START_MS;
     private final ConsumerLags lags = new ConsumerLags(() -> backend, () -> groups, () -> Instant.ofEpochMilli(nowMs));
 

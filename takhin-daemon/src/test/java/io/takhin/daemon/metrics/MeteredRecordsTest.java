@@ -56,7 +56,7 @@ class MeteredRecordsTest {
                                 () -> 10_000,
                                 () -> 0,
                                 List::of,
-                                ScriptedGroups::new,
+                                ScriptedConsumerGroups::new,
                                 () -> 0,
                                 Optional::empty,
                                 () -> new ProcessLimits(0, 0, 0, 0)),

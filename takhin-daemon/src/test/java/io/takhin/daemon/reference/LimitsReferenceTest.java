@@ -128,8 +128,8 @@ class LimitsReferenceTest {
     }
 
     private static Stream<String> constants() {
-        var fields = new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.takhin").stream()
+        var fields = new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.takhin").stream()
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.isAnnotatedWith(Limit.class))
                         .map(JavaField::reflect)

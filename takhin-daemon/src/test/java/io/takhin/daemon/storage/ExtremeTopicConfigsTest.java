@@ -70,7 +70,8 @@ class ExtremeTopicConfigsTest {
     }
 
     private void use(KafkaReplicaStore store, int number, Map<String, String> configs) throws IOException {
-        var topic = new TopicState(new TopicId(1, number), "topic-" + number, List.of(0), 1, new TreeMap<>(configs), 5, null);
+        var topic = new TopicState(
+                new TopicId(1, number), "topic-" + number, List.of(0), 1, new TreeMap<>(configs), 5, null);
         store.create(topic);
         var log = store.replica(topic.partition(0)).orElseThrow();
         for (int batch = 0; batch < 3; batch++) {

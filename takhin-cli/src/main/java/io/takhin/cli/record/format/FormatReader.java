@@ -109,7 +109,13 @@ public final class FormatReader implements RecordReader {
                 case Part.Literal(var bytes) -> literal(window, bytes, at, last);
                 case Part.Numeral(var quantity, var form) -> number(window, quantity, form, at, record);
                 case Part.Bytes(var content, var encoding) ->
-                    bytes(window, FormatWriter.slice(record, content), encoding, length(Format.length(content)), next, at);
+                    bytes(
+                            window,
+                            FormatWriter.slice(record, content),
+                            encoding,
+                            length(Format.length(content)),
+                            next,
+                            at);
                 case Part.Headers(var each) ->
                     each.isPresent() ? headers(window, each.get(), at, record) : headers(window, next, at, record);
             };

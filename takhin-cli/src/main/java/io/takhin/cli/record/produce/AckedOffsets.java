@@ -34,8 +34,7 @@ final class AckedOffsets {
 
     /** Adds a batch whose first record has this offset. */
     synchronized void add(PendingBatch batch, long baseOffset) {
-        var next =
-                new Range(batch.writer().topic(), batch.partition(), baseOffset, baseOffset + batch.records() - 1);
+        var next = new Range(batch.writer().topic(), batch.partition(), baseOffset, baseOffset + batch.records() - 1);
         for (int i = 0; i < ranges.size(); i++) {
             var range = ranges.get(i);
             if (range.endsBefore(next)) {

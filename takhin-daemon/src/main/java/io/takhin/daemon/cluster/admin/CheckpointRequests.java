@@ -10,7 +10,7 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery.Checkpointed;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.LocatedGroup;
+import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.raft.RaftMember;
 import java.time.Duration;
@@ -30,7 +30,7 @@ record CheckpointRequests(RaftGroups groups, DataGroupLocations locations, Peers
 
     private static final Duration INTERVAL = Duration.ofMillis(50);
 
-    private record Pending(LocatedGroup group, RaftMember peer, CompletableFuture<Checkpointed> answer) {}
+    private record Pending(LocatedRaftGroup group, RaftMember peer, CompletableFuture<Checkpointed> answer) {}
 
     /** Makes the nodes write a checkpoint; failures are part of the reply. */
     SnapshotCreate.Reply take(SnapshotCreate.Request request, Duration timeout) {
@@ -93,7 +93,7 @@ record CheckpointRequests(RaftGroups groups, DataGroupLocations locations, Peers
                 String.valueOf(pending.peer.id()), pending.group.name(), before, index, problem);
     }
 
-    private CompletableFuture<Checkpointed> ask(LocatedGroup group, RaftMember peer, long index, Duration delay) {
+    private CompletableFuture<Checkpointed> ask(LocatedRaftGroup group, RaftMember peer, long index, Duration delay) {
         return peers.askLater(group.id(), peer, new ReplicaQuery.TakeCheckpoint(index), delay)
                 .thenApply(bytes -> RecordJson.read(bytes, Checkpointed.class, RecordJson.Unknown.IGNORE));
     }

@@ -37,7 +37,7 @@ import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.membership.RemovalDetector;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.BalanceRequests;
-import io.takhin.daemon.cluster.placement.GroupRecovery;
+import io.takhin.daemon.cluster.placement.DataGroupRecovery;
 import io.takhin.daemon.cluster.placement.MemberDriver;
 import io.takhin.daemon.cluster.placement.PlacementDriver;
 import io.takhin.daemon.cluster.propose.Peers;
@@ -45,12 +45,12 @@ import io.takhin.daemon.cluster.verify.ReplicaHashes;
 import io.takhin.daemon.cluster.verify.Verification;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.port.PartitionCapacity;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.daemon.core.placement.PlacementPlanner;
 import io.takhin.daemon.port.ClusterAdmin;
 import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.PartitionCapacity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class RaftAdmin implements ClusterAdmin {
     private final MembershipRequests members;
     private final LeaderRequests leaders;
     private final BalanceRequests balance;
-    private final GroupRecovery recovery;
+    private final DataGroupRecovery recovery;
     private final MemberViews views;
     private final Verification verification;
     private final ReplicaHashes hashes;
@@ -141,7 +141,7 @@ public final class RaftAdmin implements ClusterAdmin {
                 groups.metadata(), groups.signals(), monitor, joinClient, metadata, lag, emptying, clock);
         this.leaders = new LeaderRequests(groups, locations, monitor, metadata, emptying, clock);
         this.balance = new BalanceRequests(placement, metadata, options.tuning().copiedBytesPerSecond());
-        this.recovery = new GroupRecovery(groups, monitor, metadata, placement, ids, peers);
+        this.recovery = new DataGroupRecovery(groups, monitor, metadata, placement, ids, peers);
         this.views = new MemberViews(groups, monitor, lag, locations, metadata, this::status);
         this.verification = new Verification(locations, peers);
         this.checkpoints = new CheckpointRequests(groups, locations, peers);
@@ -161,7 +161,7 @@ public final class RaftAdmin implements ClusterAdmin {
     }
 
     /** See {@link PlacementPlanner#groupsFor}. */
-    public Outcome<List<GroupPlacement>> groupsFor(int replicas) {
+    public Outcome<List<DataGroupPlacement>> groupsFor(int replicas) {
         return placement.planner(groups.image()).groupsFor(replicas);
     }
 

@@ -8,7 +8,7 @@ import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.RemoteDataGroup;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.Voters;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
@@ -144,10 +144,10 @@ public final class DataGroupLocations {
     }
 
     /** All groups of the cluster, the metadata group first. */
-    public List<LocatedGroup> groups() {
+    public List<LocatedRaftGroup> groups() {
         var metadata = groups.metadata();
         return Stream.concat(
-                        Stream.of(new LocatedGroup(
+                        Stream.of(new LocatedRaftGroup(
                                 metadata.id(),
                                 metadata.name(),
                                 metadata.leaderMember(),
@@ -163,13 +163,13 @@ public final class DataGroupLocations {
         return groups.image()
                 .control()
                 .placed(number)
-                .filter(GroupPlacement::isGivenUp)
+                .filter(DataGroupPlacement::isGivenUp)
                 .isEmpty();
     }
 
-    private LocatedGroup group(int number) {
+    private LocatedRaftGroup group(int number) {
         var location = of(number);
-        return new LocatedGroup(
+        return new LocatedRaftGroup(
                 ids.data(number),
                 RaftGroupIds.dataName(number),
                 leader(number),
@@ -255,7 +255,7 @@ public final class DataGroupLocations {
         var nodes = groups.image()
                 .control()
                 .placed(number)
-                .map(GroupPlacement::nodes)
+                .map(DataGroupPlacement::nodes)
                 .orElse(List.of());
         return new Location(
                 OptionalInt.empty(),

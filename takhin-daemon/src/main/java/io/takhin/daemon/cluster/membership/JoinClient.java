@@ -25,7 +25,8 @@ import java.util.function.IntSupplier;
 import javax.net.ssl.SSLException;
 
 /** Checks a node at an address before it is added, and tells it which cluster to join. Blocks the caller. */
-public record JoinClient(RaftGroupIds ids, RaftReplica metadata, String clusterId, Peers peers, IntSupplier featureLevel) {
+public record JoinClient(
+        RaftGroupIds ids, RaftReplica metadata, String clusterId, Peers peers, IntSupplier featureLevel) {
 
     /** How long connecting to an address is retried. */
     private static final Duration RETRY_TIME_MAX = Duration.ofSeconds(20);

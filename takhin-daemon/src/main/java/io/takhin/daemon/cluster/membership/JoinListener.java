@@ -3,7 +3,7 @@ package io.takhin.daemon.cluster.membership;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
-import io.takhin.daemon.cluster.node.HostedGroups;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.raft.peer.PeerGate;
 import io.takhin.raft.peer.PeerIdentity;
@@ -97,7 +97,7 @@ public final class JoinListener implements PeerMessageHandler {
                 .joined(recoveries, index);
         if (!joined.isDone()) {
             if (placed) {
-                HostedGroups.none(options.directory());
+                HostedDataGroups.none(options.directory());
             }
             identity.write(options.directory());
             joined.complete(identity);

@@ -136,7 +136,7 @@ public record LeaderRequests(
      * Sends the transfer to the leader, follows a leader that changes meanwhile, and waits until this node sees the new
      * one.
      */
-    private void transfer(LocatedGroup group, int to, long deadline, boolean others) {
+    private void transfer(LocatedRaftGroup group, int to, long deadline, boolean others) {
         var problem = new AtomicReference<>("no answer from a leader");
         var leads = groups.signals().await(() -> leads(group, to, deadline, problem), deadline);
         if (leads.isPresent()) {
@@ -151,7 +151,8 @@ public record LeaderRequests(
     }
 
     /** Present if the node leads; otherwise the leader is asked to transfer its leadership. */
-    private Optional<LocatedGroup> leads(LocatedGroup group, int to, long deadline, AtomicReference<String> problem) {
+    private Optional<LocatedRaftGroup> leads(
+            LocatedRaftGroup group, int to, long deadline, AtomicReference<String> problem) {
         var leader = now(group).leader();
         if (leader.isPresent() && leader.get().id() != to) {
             try {
@@ -165,7 +166,7 @@ public record LeaderRequests(
         return Optional.of(now(group)).filter(after -> after.isLedBy(to));
     }
 
-    private LocatedGroup now(LocatedGroup group) {
+    private LocatedRaftGroup now(LocatedRaftGroup group) {
         return locations.groups().stream()
                 .filter(other -> other.id().equals(group.id()))
                 .findFirst()

@@ -5,7 +5,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import java.util.Optional;
 
 /** Waits until the replicas of a node have moved to other nodes. */
@@ -21,7 +21,8 @@ public record NodeEmptying(
                             ErrorCode.REFUSED, "every node of this cluster has all data, so node " + id + " keeps it")
                     .withHint("drain it without --data, or remove it with: takhin remove-server " + id));
         }
-        int replicas = placed.stream().mapToInt(GroupPlacement::replicas).max().orElse(0);
+        int replicas =
+                placed.stream().mapToInt(DataGroupPlacement::replicas).max().orElse(0);
         long others = groups.metadata().membership().voters().stream()
                 .filter(voter -> voter.id() != id && monitor.alive(voter.id()) && !control.isEmptied(voter.id()))
                 .count();

@@ -5,7 +5,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.RaftOptions;
-import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.file.RaftGroupSeed;
@@ -35,7 +35,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) {
     }
 
     /** Creates the log of a data group that this node gets a replica of. */
-    public void create(int number, GroupSeed seed) throws IOException {
+    public void create(int number, DataGroupSeed seed) throws IOException {
         delete(number);
         var voters = seed.voters().stream()
                 .map(voter -> new RaftMember(voter.id(), voter.raft()))

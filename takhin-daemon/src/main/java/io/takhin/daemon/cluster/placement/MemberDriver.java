@@ -4,7 +4,7 @@ import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.MemberSteps;
@@ -44,7 +44,7 @@ public final class MemberDriver {
         }
     }
 
-    private void drive(DataGroupMember group, GroupPlacement placement) {
+    private void drive(DataGroupMember group, DataGroupPlacement placement) {
         var current = group.membership();
         var goal = next(group, current, placement);
         var self = group.leaderMember();
@@ -78,7 +78,7 @@ public final class MemberDriver {
     }
 
     /** The next membership, which differs by one node or by addresses; the present one if nothing can change now. */
-    private Membership next(DataGroupMember group, Membership current, GroupPlacement placement) {
+    private Membership next(DataGroupMember group, Membership current, DataGroupPlacement placement) {
         var members = groups.metadata().membership();
         var known = new Membership(
                 current.voters().stream()
@@ -104,7 +104,7 @@ public final class MemberDriver {
     }
 
     /** Whether a node has opened an empty replica for this placement. */
-    private boolean isReady(int id, GroupPlacement placement) {
+    private boolean isReady(int id, DataGroupPlacement placement) {
         return monitor.alive(id)
                 && monitor.status(id)
                         .filter(status -> status.has(RaftGroupIds.dataName(placement.group()), placement.version()))
@@ -121,7 +121,7 @@ public final class MemberDriver {
                                 .isPresent();
     }
 
-    private int successor(GroupPlacement placement) throws IOException {
+    private int successor(DataGroupPlacement placement) throws IOException {
         return placement.ordered(placement.nodes()).stream()
                 .filter(monitor::canLead)
                 .findFirst()

@@ -4,10 +4,10 @@ import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.node.HostedGroups;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.RaftGroupDirectories;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.placement.MemberSteps;
 import io.takhin.raft.group.RaftNode;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class ReplicaHosting {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHosting.class);
 
     /** For a replica that the leader of an existing group adds and fills. */
-    private static final GroupSeed NO_VOTERS = new GroupSeed(List.of(), 0);
+    private static final DataGroupSeed NO_VOTERS = new DataGroupSeed(List.of(), 0);
 
     /** How long a leader may still add a replica after its placement was cancelled. */
     private static final long CANCEL_NANOS = 5_000_000_000L;
@@ -38,7 +38,7 @@ public final class ReplicaHosting {
     private final RaftGroupReplicas replicas;
     private final RaftNode node;
     private final RaftGroupDirectories directories;
-    private final HostedGroups hosted;
+    private final HostedDataGroups hosted;
     private final DataGroupLocations locations;
 
     /** When the placement of each group first lacked a replica that is being added here, by the group's number. */
@@ -56,7 +56,7 @@ public final class ReplicaHosting {
             RaftGroupReplicas replicas,
             RaftNode node,
             RaftGroupDirectories directories,
-            HostedGroups hosted,
+            HostedDataGroups hosted,
             DataGroupLocations locations) {
         this.groups = groups;
         this.replicas = replicas;
@@ -104,7 +104,7 @@ public final class ReplicaHosting {
         }
     }
 
-    private DataGroupMember open(GroupPlacement placement) throws IOException {
+    private DataGroupMember open(DataGroupPlacement placement) throws IOException {
         int number = placement.group();
         // Only a node that never had the group can be one of its initial voters: another may have voted before.
         var seed = Optional.ofNullable(placement.seed())
@@ -128,7 +128,7 @@ public final class ReplicaHosting {
      * A replica that the placement has is kept although the group lacks it, because the leader adds it. One that has
      * stopped can't be added any more, and is reopened.
      */
-    private boolean isObsolete(DataGroupMember member, GroupPlacement placement) {
+    private boolean isObsolete(DataGroupMember member, DataGroupPlacement placement) {
         int number = member.number();
         if (member.isMember()) {
             admitted.add(number);

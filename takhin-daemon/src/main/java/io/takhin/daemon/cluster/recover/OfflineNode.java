@@ -7,7 +7,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.membership.RemovedMark;
-import io.takhin.daemon.cluster.node.HostedGroups;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -48,7 +48,7 @@ public final class OfflineNode {
     private OfflineNode(Path directory, NodeIdentity identity) throws IOException {
         this.directory = directory;
         this.identity = identity;
-        this.hosted = HostedGroups.in(directory, identity.dataGroups()).open();
+        this.hosted = HostedDataGroups.in(directory, identity.dataGroups()).open();
     }
 
     /**
@@ -152,7 +152,7 @@ public final class OfflineNode {
     public void rejoin() throws IOException {
         backUp();
         var ids = ids(identity);
-        HostedGroups.in(directory, identity.dataGroups()).write();
+        HostedDataGroups.in(directory, identity.dataGroups()).write();
         for (var id : ids.data()) {
             if (Files.exists(directory(id))) {
                 rename(id);
@@ -179,7 +179,7 @@ public final class OfflineNode {
 
     /** Whether the cluster's data groups have replicas on some of the nodes. */
     public boolean isPlaced() throws IOException {
-        return HostedGroups.hasChanged(directory)
+        return HostedDataGroups.hasChanged(directory)
                 || newest(RaftGroupIds.METADATA)
                         .filter(checkpoint -> MetadataGroup.imageOf(checkpoint.body())
                                 .control()

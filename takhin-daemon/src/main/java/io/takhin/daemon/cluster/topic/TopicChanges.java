@@ -12,8 +12,8 @@ import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Decision;
-import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
@@ -55,7 +55,7 @@ public final class TopicChanges {
     private final TopicPlacement placement;
     private final TopicConfigRules rules;
     private final Clock clock;
-    private final IntFunction<Outcome<List<GroupPlacement>>> groupsFor;
+    private final IntFunction<Outcome<List<DataGroupPlacement>>> groupsFor;
     private final IdSource ids = new IdSource();
 
     /**
@@ -68,7 +68,7 @@ public final class TopicChanges {
             RaftPorts ports,
             RaftGroups groups,
             TopicPlacement placement,
-            IntFunction<Outcome<List<GroupPlacement>>> groupsFor) {
+            IntFunction<Outcome<List<DataGroupPlacement>>> groupsFor) {
         this.groupsFor = groupsFor;
         this.options = options;
         this.groups = groups;

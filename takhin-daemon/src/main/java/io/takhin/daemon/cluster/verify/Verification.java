@@ -8,7 +8,7 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.LocatedGroup;
+import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Applied;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashes;
@@ -63,7 +63,7 @@ public final class Verification {
 
     private record Answer(List<String> hashes, long index, long bytes, String problem) {}
 
-    private ClusterVerify.Verified verify(LocatedGroup group, long deadline) {
+    private ClusterVerify.Verified verify(LocatedRaftGroup group, long deadline) {
         var leader = group.leader()
                 .orElseThrow(() -> TakhinException.of(ErrorCode.NO_LEADER, group.name() + " has no leader"));
         var applied = applied(group, leader, deadline);
@@ -79,7 +79,7 @@ public final class Verification {
     }
 
     private ClusterVerify.Verified compared(
-            LocatedGroup group, Applied applied, Map<RaftMember, Answer> answers, Answer reference) {
+            LocatedRaftGroup group, Applied applied, Map<RaftMember, Answer> answers, Answer reference) {
         var replicas = new ArrayList<ClusterVerify.Replica>();
         answers.forEach((peer, answer) -> {
             var problem = problem(applied, answer, reference);
@@ -119,7 +119,7 @@ public final class Verification {
         return hashes.size() == 1 ? hashes.getFirst() : String.format("%08x", hashes.hashCode()) + "/" + hashes.size();
     }
 
-    private Applied applied(LocatedGroup group, RaftMember leader, long deadline) {
+    private Applied applied(LocatedRaftGroup group, RaftMember leader, long deadline) {
         try {
             var answer = peers.ask(group.id(), leader, new ReplicaQuery.Extents())
                     .get(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
@@ -136,7 +136,7 @@ public final class Verification {
         return new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the leader did not answer in time"), e);
     }
 
-    private CompletableFuture<Answer> ask(LocatedGroup group, RaftMember peer, ReplicaQuery.Hash question) {
+    private CompletableFuture<Answer> ask(LocatedRaftGroup group, RaftMember peer, ReplicaQuery.Hash question) {
         return peers.ask(group.id(), peer, question).handle((bytes, failure) -> {
             if (failure != null) {
                 return nothing("it did not answer: " + failure.getMessage());

@@ -61,14 +61,14 @@ public record ClusterControl(
     }
 
     /** The placement of each data group that is in use, by number; empty if every voter has all. */
-    public List<GroupPlacement> placed() {
+    public List<DataGroupPlacement> placed() {
         return placement().groups().stream()
                 .filter(placement -> !placement.isGivenUp())
                 .toList();
     }
 
     /** The placement of a data group; empty if it has a replica on every voter. */
-    public Optional<GroupPlacement> placed(int group) {
+    public Optional<DataGroupPlacement> placed(int group) {
         return placement().group(group);
     }
 

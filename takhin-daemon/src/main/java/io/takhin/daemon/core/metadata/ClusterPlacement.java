@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterPlacement(
         boolean balancing,
-        List<GroupPlacement> groups,
+        List<DataGroupPlacement> groups,
         List<Integer> emptied,
         @Nullable Regrouping regrouping) {
 
@@ -28,7 +28,7 @@ public record ClusterPlacement(
     /** Sorts the lists. */
     public ClusterPlacement {
         groups = groups.stream()
-                .sorted(Comparator.comparingInt(GroupPlacement::group))
+                .sorted(Comparator.comparingInt(DataGroupPlacement::group))
                 .toList();
         emptied = emptied.stream().sorted().distinct().toList();
     }
@@ -50,7 +50,7 @@ public record ClusterPlacement(
     }
 
     /** A copy with another placement of a data group, or with one more group. */
-    ClusterPlacement with(GroupPlacement changed) {
+    ClusterPlacement with(DataGroupPlacement changed) {
         return of(Stream.concat(groups.stream().filter(group -> group.group() != changed.group()), Stream.of(changed))
                 .toList());
     }
@@ -59,12 +59,12 @@ public record ClusterPlacement(
         return new ClusterPlacement(on, groups, emptied, regrouping);
     }
 
-    ClusterPlacement of(List<GroupPlacement> newGroups) {
+    ClusterPlacement of(List<DataGroupPlacement> newGroups) {
         return new ClusterPlacement(balancing, newGroups, emptied, regrouping);
     }
 
     /** The placement of a data group; empty if it has none. */
-    Optional<GroupPlacement> group(int number) {
+    Optional<DataGroupPlacement> group(int number) {
         return number >= 0 && number < groups.size() ? Optional.of(groups.get(number)) : Optional.empty();
     }
 

@@ -94,7 +94,7 @@ public sealed interface MetadataCommand {
      * Places data groups on nodes. Groups with the next numbers are added to the cluster. Refused if another one no
      * longer has the version that is given, since the plan is outdated then.
      */
-    record PlaceGroups(List<GroupPlacement> placements) implements MetadataCommand {
+    record PlaceGroups(List<DataGroupPlacement> placements) implements MetadataCommand {
         /** Copies the list. */
         public PlaceGroups {
             placements = List.copyOf(placements);
@@ -120,7 +120,7 @@ public sealed interface MetadataCommand {
      * @param withoutRecords true if no node has the group any more, so that its partitions restart at offset 0; null
      *     otherwise
      */
-    record ReplaceGroup(GroupPlacement next, @Nullable Boolean withoutRecords) implements MetadataCommand {}
+    record ReplaceGroup(DataGroupPlacement next, @Nullable Boolean withoutRecords) implements MetadataCommand {}
 
     /** Moves a data group to the nodes that a client has chosen (KIP-455). */
     record ReassignGroup(int group, Reassignment reassignment) implements MetadataCommand {}

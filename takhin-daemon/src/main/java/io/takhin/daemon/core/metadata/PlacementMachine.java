@@ -60,7 +60,7 @@ public final class PlacementMachine {
         return image.control()
                 .placement()
                 .of(IntStream.range(0, replicas.length)
-                        .mapToObj(group -> GroupPlacement.first(group, nodes, replicas[group], null, null))
+                        .mapToObj(group -> DataGroupPlacement.first(group, nodes, replicas[group], null, null))
                         .toList());
     }
 
@@ -89,7 +89,7 @@ public final class PlacementMachine {
     }
 
     /** Places groups on nodes, and adds those with new numbers. */
-    static Decision place(MetadataImage image, List<GroupPlacement> wanted) {
+    static Decision place(MetadataImage image, List<DataGroupPlacement> wanted) {
         var next = image.control().placement();
         for (var placement : wanted) {
             var known = next.group(placement.group());
@@ -104,16 +104,16 @@ public final class PlacementMachine {
         return accept(image, next, List.of());
     }
 
-    private static boolean isValid(GroupPlacement placement) {
+    private static boolean isValid(DataGroupPlacement placement) {
         return placement.group() < GROUPS_MAX && !placement.nodes().isEmpty() && placement.replicas() > 0;
     }
 
-    private static boolean isNext(ClusterPlacement all, GroupPlacement added) {
+    private static boolean isNext(ClusterPlacement all, DataGroupPlacement added) {
         return !all.groups().isEmpty() && added.group() == all.groups().size() && added.seed() != null;
     }
 
     /** A new group takes partitions only from one on the same nodes, which gives them to no other. */
-    private static boolean canSplit(ClusterPlacement all, GroupPlacement added) {
+    private static boolean canSplit(ClusterPlacement all, DataGroupPlacement added) {
         return added.parent() == null
                 || all.group(added.parent())
                         .filter(parent -> !parent.isGivenUp() && !all.isSplitting(parent.group()))
@@ -121,7 +121,7 @@ public final class PlacementMachine {
                         .isPresent();
     }
 
-    private static boolean isOutdated(ClusterPlacement all, GroupPlacement known, GroupPlacement wanted) {
+    private static boolean isOutdated(ClusterPlacement all, DataGroupPlacement known, DataGroupPlacement wanted) {
         var regrouping = all.regrouping();
         return wanted.version() != known.version()
                 || wanted.replicas() != known.replicas()
@@ -131,13 +131,13 @@ public final class PlacementMachine {
                 || (regrouping != null && regrouping.to() == known.group());
     }
 
-    private static ClusterPlacement changed(ClusterPlacement all, GroupPlacement known, GroupPlacement wanted) {
+    private static ClusterPlacement changed(ClusterPlacement all, DataGroupPlacement known, DataGroupPlacement wanted) {
         if (known.parent() == null || wanted.parent() != null) {
             return all.with(known.movedTo(wanted.nodes()));
         }
         var complete = all.with(known.complete());
         return all.group(known.parent())
-                .filter(GroupPlacement::isGivenUp)
+                .filter(DataGroupPlacement::isGivenUp)
                 .map(parent -> complete.with(parent.givenUp(List.of())))
                 .orElse(complete);
     }
@@ -178,9 +178,9 @@ public final class PlacementMachine {
         }
         // The lost group may itself be a replacement that has not got all partitions yet.
         var earlier =
-                Optional.ofNullable(lost.get().parent()).flatMap(all::group).filter(GroupPlacement::isGivenUp);
+                Optional.ofNullable(lost.get().parent()).flatMap(all::group).filter(DataGroupPlacement::isGivenUp);
         var ended = Stream.concat(lost.stream(), earlier.stream()).toList();
-        var numbers = ended.stream().map(GroupPlacement::group).toList();
+        var numbers = ended.stream().map(DataGroupPlacement::group).toList();
         var regrouping = all.regrouping();
         boolean withoutRecords = Boolean.TRUE.equals(command.withoutRecords());
         if (regrouping != null && !numbers.contains(regrouping.from())) {

@@ -27,7 +27,7 @@ public final class TopicDistribution {
         int replicas = image.control()
                 .placed(topic.groups().getFirst())
                 .filter(first -> !first.isGivenUp())
-                .map(GroupPlacement::replicas)
+                .map(DataGroupPlacement::replicas)
                 .orElse(Math.max(topic.replicationFactor(), PlacementMachine.REPLICAS));
         return inTurn(candidates(image, replicas), topic.id(), topic.partitionCount(), total);
     }

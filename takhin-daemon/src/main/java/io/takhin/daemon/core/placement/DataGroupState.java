@@ -1,6 +1,6 @@
 package io.takhin.daemon.core.placement;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import java.util.List;
 
 /**
@@ -19,7 +19,7 @@ public record DataGroupState(boolean hasLeader, int term, List<Integer> members,
     }
 
     /** Whether it works with the members of a placement. */
-    public boolean isSettled(GroupPlacement placement) {
+    public boolean isSettled(DataGroupPlacement placement) {
         return hasLeader && members.equals(placement.nodes());
     }
 }

@@ -1,6 +1,6 @@
 package io.takhin.daemon.core.placement;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class MemberSteps {
      */
     public static List<Integer> next(
             List<Integer> members,
-            GroupPlacement placement,
+            DataGroupPlacement placement,
             IntPredicate ready,
             IntPredicate complete,
             Comparator<Integer> leavesFirst) {

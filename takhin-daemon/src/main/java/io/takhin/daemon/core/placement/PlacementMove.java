@@ -1,6 +1,6 @@
 package io.takhin.daemon.core.placement;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import java.util.List;
 
 /**
@@ -11,7 +11,7 @@ import java.util.List;
  * @param sizeBytes the size of the records that each new node copies
  * @param reason why, for users
  */
-public record PlacementMove(GroupPlacement before, List<Integer> nodes, long sizeBytes, String reason) {
+public record PlacementMove(DataGroupPlacement before, List<Integer> nodes, long sizeBytes, String reason) {
 
     /** Copies the list. */
     public PlacementMove {
@@ -19,7 +19,7 @@ public record PlacementMove(GroupPlacement before, List<Integer> nodes, long siz
     }
 
     /** The placement afterwards. */
-    public GroupPlacement after() {
+    public DataGroupPlacement after() {
         return before.on(nodes);
     }
 

@@ -3,8 +3,8 @@ package io.takhin.daemon.core.placement;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterPlacement;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.PlacementMachine;
@@ -39,12 +39,12 @@ public final class PlacementPlanner {
     /** Maximum number of groups that are copied at the same time. */
     private static final int COPIES_MAX = 2;
 
-    /** How far the first term of a new group is ahead of the others, see {@link GroupSeed}. */
+    /** How far the first term of a new group is ahead of the others, see {@link DataGroupSeed}. */
     private static final int TERMS_AHEAD = 10_000;
 
     private final MetadataImage image;
     private final ClusterPlacement placement;
-    private final List<GroupPlacement> placed;
+    private final List<DataGroupPlacement> placed;
     private final Map<Integer, PlacementNode> nodes = new TreeMap<>();
     private final List<DataGroupState> states;
 
@@ -90,18 +90,18 @@ public final class PlacementPlanner {
     }
 
     /** A move that waits for an unreachable node does not hold up others. */
-    private boolean isProgressing(GroupPlacement group) {
+    private boolean isProgressing(DataGroupPlacement group) {
         return state(group).hasLeader() && !state(group).isSettled(group) && isReachable(group);
     }
 
-    private boolean isReachable(GroupPlacement group) {
+    private boolean isReachable(DataGroupPlacement group) {
         return group.nodes().stream()
                 .map(nodes::get)
                 .allMatch(node -> node != null && node.state() != State.UNREACHABLE && node.state() != State.LOST);
     }
 
     /** A group without a leader can't move, and its placement must continue to name the nodes that have it. */
-    private Optional<Scope> scope(GroupPlacement group, boolean balances) {
+    private Optional<Scope> scope(DataGroupPlacement group, boolean balances) {
         if (!state(group).hasLeader() || placement.isSplitting(group.group())) {
             return Optional.empty();
         }
@@ -133,7 +133,7 @@ public final class PlacementPlanner {
     }
 
     /** The next step of a group that takes partitions from another one. */
-    private Optional<MetadataCommand> continued(GroupPlacement child) {
+    private Optional<MetadataCommand> continued(DataGroupPlacement child) {
         if (child.parent() == null || !state(child).hasLeader()) {
             return Optional.empty();
         }
@@ -158,9 +158,9 @@ public final class PlacementPlanner {
         return incomplete(placed, () -> TopicDistribution.partitionsByGroup(image));
     }
 
-    private Optional<Integer> incomplete(List<GroupPlacement> groups, Supplier<int[]> partitions) {
+    private Optional<Integer> incomplete(List<DataGroupPlacement> groups, Supplier<int[]> partitions) {
         return groups.stream()
-                .map(GroupPlacement::replicas)
+                .map(DataGroupPlacement::replicas)
                 .distinct()
                 .filter(replicas -> missing(groups, replicas) > 0 && replicas <= reachable())
                 .filter(replicas -> replicas == PlacementMachine.REPLICAS
@@ -169,13 +169,13 @@ public final class PlacementPlanner {
                 .findFirst();
     }
 
-    private int missing(List<GroupPlacement> groups, int replicas) {
+    private int missing(List<DataGroupPlacement> groups, int replicas) {
         int has = (int)
                 groups.stream().filter(group -> group.replicas() == replicas).count();
         return Math.min(nodes.size() - has, PlacementMachine.GROUPS_MAX - nextNumber(groups));
     }
 
-    private int nextNumber(List<GroupPlacement> groups) {
+    private int nextNumber(List<DataGroupPlacement> groups) {
         return image.dataGroups() + groups.size() - placed.size();
     }
 
@@ -185,12 +185,16 @@ public final class PlacementPlanner {
     }
 
     /** The group with the most records among those with at least some partitions. */
-    private static Optional<GroupPlacement> largest(
-            List<GroupPlacement> groups, int replicas, int[] partitions, IntToLongFunction bytes, int partitionsMin) {
+    private static Optional<DataGroupPlacement> largest(
+            List<DataGroupPlacement> groups,
+            int replicas,
+            int[] partitions,
+            IntToLongFunction bytes,
+            int partitionsMin) {
         return groups.stream()
                 .filter(group -> group.replicas() == replicas && partitions[group.group()] >= partitionsMin)
                 .max(Comparator.comparingLong(
-                                (GroupPlacement group) -> bytes.applyAsLong(group.group()) / Placer.GROUP_BYTES)
+                                (DataGroupPlacement group) -> bytes.applyAsLong(group.group()) / Placer.GROUP_BYTES)
                         .thenComparingInt(group -> partitions[group.group()]));
     }
 
@@ -205,9 +209,9 @@ public final class PlacementPlanner {
                         List.of(added(image.dataGroups(), group.nodes(), replicas, group.group()))));
     }
 
-    private List<GroupPlacement> emptyGroups(List<GroupPlacement> groups, int replicas) {
+    private List<DataGroupPlacement> emptyGroups(List<DataGroupPlacement> groups, int replicas) {
         var placer = new Placer(nodes.values(), groups, this::sizeBytes);
-        var added = new ArrayList<GroupPlacement>();
+        var added = new ArrayList<DataGroupPlacement>();
         for (int n = 0; n < missing(groups, replicas); n++) {
             added.add(added(nextNumber(groups) + n, placer.choose(replicas), replicas, null));
             placer.put(added.getLast());
@@ -219,7 +223,7 @@ public final class PlacementPlanner {
      * The groups to add before a topic with this number of replicas is created; none if there are such groups, or if
      * every voter has all groups.
      */
-    public Outcome<List<GroupPlacement>> groupsFor(int replicas) {
+    public Outcome<List<DataGroupPlacement>> groupsFor(int replicas) {
         if (placed.isEmpty() || placed.stream().anyMatch(group -> group.replicas() == replicas)) {
             return Outcome.done(List.of());
         }
@@ -240,22 +244,22 @@ public final class PlacementPlanner {
      * @param survivor the node whose records it continues with; empty for none
      * @return empty if there is no survivor and no node can get the group
      */
-    public Optional<GroupPlacement> replacement(GroupPlacement lost, Optional<Integer> survivor) {
+    public Optional<DataGroupPlacement> replacement(DataGroupPlacement lost, Optional<Integer> survivor) {
         return Optional.of(survivor.map(List::of).orElseGet(() -> placer().choose(lost.replicas())))
                 .filter(chosen -> !chosen.isEmpty())
                 .map(chosen -> added(image.dataGroups(), chosen, lost.replicas(), lost.group()));
     }
 
     /** Each group whose term is unknown may be that far ahead of the known ones itself. */
-    private GroupPlacement added(int number, List<Integer> ids, int replicas, @Nullable Integer parent) {
+    private DataGroupPlacement added(int number, List<Integer> ids, int replicas, @Nullable Integer parent) {
         long known = states.stream().mapToInt(DataGroupState::term).max().orElse(0);
         long unknown = states.stream().filter(state -> state.term() < 0).count();
         var voters = nodes.values().stream()
                 .filter(node -> ids.contains(node.id()))
                 .map(PlacementNode::address)
                 .toList();
-        return GroupPlacement.first(
-                number, ids, replicas, new GroupSeed(voters, known + TERMS_AHEAD * (unknown + 1)), parent);
+        return DataGroupPlacement.first(
+                number, ids, replicas, new DataGroupSeed(voters, known + TERMS_AHEAD * (unknown + 1)), parent);
     }
 
     /** The moves that have begun. */
@@ -288,7 +292,7 @@ public final class PlacementPlanner {
             var parent = largest(groups, replicas, partitions, number -> bytes[number], 2);
             var added = parent.map(group -> List.of(added(nextNumber(groups), group.nodes(), replicas, group.group())))
                     .orElseGet(() -> emptyGroups(groups, replicas));
-            parent.map(GroupPlacement::group).ifPresent(from -> {
+            parent.map(DataGroupPlacement::group).ifPresent(from -> {
                 int to = added.getFirst().group();
                 partitions[to] = partitions[from] / 2;
                 partitions[from] -= partitions[to];
@@ -313,7 +317,7 @@ public final class PlacementPlanner {
         return (long) Math.ceil(1000.0 * Math.max(bytes.getMax(), bytes.getSum() / COPIES_MAX) / bytesPerSecond);
     }
 
-    private static PlacementMove addition(GroupPlacement group) {
+    private static PlacementMove addition(DataGroupPlacement group) {
         return new PlacementMove(
                 group.on(List.of()),
                 group.nodes(),
@@ -325,7 +329,7 @@ public final class PlacementPlanner {
         return new Placer(nodes.values(), placed, this::sizeBytes);
     }
 
-    private DataGroupState state(GroupPlacement group) {
+    private DataGroupState state(DataGroupPlacement group) {
         return states.get(group.group());
     }
 

@@ -1,6 +1,6 @@
 package io.takhin.daemon.core.placement;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.PlacementNode.State;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +53,7 @@ final class Placer {
     }
 
     private final Map<Integer, PlacementNode> nodes = new TreeMap<>();
-    private final Map<Integer, GroupPlacement> groups = new TreeMap<>();
+    private final Map<Integer, DataGroupPlacement> groups = new TreeMap<>();
     private final IntToLongFunction bytes;
     private final Map<Integer, Long> stored = new HashMap<>();
     private final Map<Integer, Integer> replicas = new HashMap<>();
@@ -63,7 +63,7 @@ final class Placer {
     private final Map<Integer, Double> capacity = new HashMap<>();
 
     /** Plans for the voters of a cluster; {@code bytes} is the size of the records of a group, by its number. */
-    Placer(Collection<PlacementNode> nodes, Collection<GroupPlacement> groups, IntToLongFunction bytes) {
+    Placer(Collection<PlacementNode> nodes, Collection<DataGroupPlacement> groups, IntToLongFunction bytes) {
         this.bytes = bytes;
         nodes.forEach(node -> this.nodes.put(node.id(), node));
         groups.forEach(this::put);
@@ -71,7 +71,7 @@ final class Placer {
     }
 
     /** Counts a group on other nodes, or one more group. */
-    void put(GroupPlacement group) {
+    void put(DataGroupPlacement group) {
         var before = groups.put(group.group(), group);
         if (before != null) {
             count(before, -1);
@@ -79,7 +79,7 @@ final class Placer {
         count(group, 1);
     }
 
-    private void count(GroupPlacement group, int sign) {
+    private void count(DataGroupPlacement group, int sign) {
         for (int node : group.nodes()) {
             stored.merge(node, sign * bytes(group), Long::sum);
             replicas.merge(node, sign, Integer::sum);
@@ -92,7 +92,7 @@ final class Placer {
      *
      * @param scopes what may change in each group; empty for nothing
      */
-    List<PlacementMove> plan(Function<GroupPlacement, Optional<Scope>> scopes) {
+    List<PlacementMove> plan(Function<DataGroupPlacement, Optional<Scope>> scopes) {
         var allowed = new HashMap<Integer, Scope>();
         groups.values().forEach(group -> scopes.apply(group).ifPresent(scope -> allowed.put(group.group(), scope)));
         var moves = new LinkedHashMap<Integer, PlacementMove>();
@@ -114,7 +114,7 @@ final class Placer {
     }
 
     private Optional<PlacementMove> next(Map<Integer, Scope> allowed) {
-        Function<Scope, Stream<GroupPlacement>> within = scope -> groups.values().stream()
+        Function<Scope, Stream<DataGroupPlacement>> within = scope -> groups.values().stream()
                 .filter(group -> allowed.containsKey(group.group())
                         && allowed.get(group.group()).compareTo(scope) >= 0);
         return first(within.apply(Scope.REPAIR), group -> replacement(group, this::isLost))
@@ -159,7 +159,7 @@ final class Placer {
      * Replaces one node that leaves. Without a replacement a group shrinks only if the node can't return and no other
      * will become usable: a lost node that returns would have to copy everything again.
      */
-    private Optional<PlacementMove> replacement(GroupPlacement group, IntPredicate leaves) {
+    private Optional<PlacementMove> replacement(DataGroupPlacement group, IntPredicate leaves) {
         return first(group.nodes().stream().filter(leaves::test), gone -> {
             var rest = without(group, gone);
             if (rest.size() >= group.replicas()) {
@@ -174,7 +174,7 @@ final class Placer {
         });
     }
 
-    private Optional<PlacementMove> missing(GroupPlacement group) {
+    private Optional<PlacementMove> missing(DataGroupPlacement group) {
         int has = group.nodes().size();
         return has >= group.replicas()
                 ? Optional.empty()
@@ -186,7 +186,7 @@ final class Placer {
     }
 
     /** Removes one replica of a group that has more than it needs, if possible one in the rack of another. */
-    private Optional<PlacementMove> surplus(GroupPlacement group) {
+    private Optional<PlacementMove> surplus(DataGroupPlacement group) {
         int has = group.nodes().size();
         return has <= group.replicas()
                 ? Optional.empty()
@@ -198,7 +198,7 @@ final class Placer {
     }
 
     /** Moves one replica to a rack that the group has none in. */
-    private Optional<PlacementMove> spreading(GroupPlacement group) {
+    private Optional<PlacementMove> spreading(DataGroupPlacement group) {
         int racks = racks(group.nodes());
         var doubled = group.nodes().stream()
                 .filter(node -> racks(without(group, node)) == racks)
@@ -210,7 +210,7 @@ final class Placer {
     }
 
     /** Moves one replica off a node whose disk is nearly full, or from a loaded node to one with less load. */
-    private Optional<PlacementMove> balancing(List<GroupPlacement> movable) {
+    private Optional<PlacementMove> balancing(List<DataGroupPlacement> movable) {
         var largestFirst = movable.stream()
                 .sorted(Comparator.comparingLong(this::bytes).reversed())
                 .toList();
@@ -221,7 +221,7 @@ final class Placer {
                 from -> first(largestFirst.stream().filter(group -> group.has(from)), group -> relief(group, from)));
     }
 
-    private Optional<PlacementMove> relief(GroupPlacement group, int from) {
+    private Optional<PlacementMove> relief(DataGroupPlacement group, int from) {
         var rest = without(group, from);
         return target(group, rest, FREE_WANTED)
                 .filter(to -> racks(with(rest, to)) >= racks(group.nodes()))
@@ -237,12 +237,12 @@ final class Placer {
                 });
     }
 
-    private Optional<PlacementMove> move(GroupPlacement group, List<Integer> to, String reason) {
+    private Optional<PlacementMove> move(DataGroupPlacement group, List<Integer> to, String reason) {
         return Optional.of(new PlacementMove(group, to, bytes(group), reason));
     }
 
     /** The best node for another replica of a group beside {@code others}, on which a part of the space stays free. */
-    private Optional<Integer> target(GroupPlacement group, List<Integer> others, double free) {
+    private Optional<Integer> target(DataGroupPlacement group, List<Integer> others, double free) {
         return best(others, node -> is(node, State.USABLE) && !group.has(node) && fits(node, bytes(group), free));
     }
 
@@ -260,7 +260,7 @@ final class Placer {
                         .thenComparingInt(node -> -sets.getOrDefault(with(others, node), 0)));
     }
 
-    private long bytes(GroupPlacement group) {
+    private long bytes(DataGroupPlacement group) {
         return bytes.applyAsLong(group.group());
     }
 
@@ -286,7 +286,7 @@ final class Placer {
         return Stream.concat(some.stream(), Stream.of(node)).sorted().toList();
     }
 
-    private static List<Integer> without(GroupPlacement group, int gone) {
+    private static List<Integer> without(DataGroupPlacement group, int gone) {
         return group.nodes().stream().filter(node -> node != gone).toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.takhin.daemon.core.placement;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,18 +19,18 @@ import java.util.stream.Collectors;
 public final class PreferredLeaders {
 
     private final Collection<Integer> drained;
-    private final Map<Integer, List<GroupPlacement>> led = new HashMap<>();
+    private final Map<Integer, List<DataGroupPlacement>> led = new HashMap<>();
 
     private PreferredLeaders(Collection<Integer> drained) {
         this.drained = drained;
     }
 
     /** The id of the leader by the number of each group, except for groups whose nodes are all drained. */
-    public static Map<Integer, Integer> of(Collection<GroupPlacement> groups, Collection<Integer> drained) {
+    public static Map<Integer, Integer> of(Collection<DataGroupPlacement> groups, Collection<Integer> drained) {
         var leaders = new HashMap<Integer, Integer>();
         // Each number of replicas by itself, because a topic uses only groups of one.
         for (var equal : groups.stream()
-                .collect(Collectors.groupingBy(GroupPlacement::replicas))
+                .collect(Collectors.groupingBy(DataGroupPlacement::replicas))
                 .values()) {
             var matching = new PreferredLeaders(drained);
             equal.forEach(matching::add);
@@ -39,7 +39,7 @@ public final class PreferredLeaders {
         return leaders;
     }
 
-    private void add(GroupPlacement group) {
+    private void add(DataGroupPlacement group) {
         int limit = 1;
         while (!candidates(group).isEmpty() && !lead(group, limit, new HashSet<>())) {
             limit++;
@@ -47,7 +47,7 @@ public final class PreferredLeaders {
     }
 
     /** Finds a leader with at most {@code limit} groups, if necessary by finding another one for a group of it. */
-    private boolean lead(GroupPlacement group, int limit, Set<Integer> tried) {
+    private boolean lead(DataGroupPlacement group, int limit, Set<Integer> tried) {
         for (int node : candidates(group)) {
             var own = led(node);
             if (tried.add(node) && (own.size() < limit || (own.size() == limit && makeRoom(own, limit, tried)))) {
@@ -57,7 +57,7 @@ public final class PreferredLeaders {
         return false;
     }
 
-    private boolean makeRoom(List<GroupPlacement> own, int limit, Set<Integer> tried) {
+    private boolean makeRoom(List<DataGroupPlacement> own, int limit, Set<Integer> tried) {
         for (var other : own) {
             if (lead(other, limit, tried)) {
                 return own.remove(other);
@@ -66,7 +66,7 @@ public final class PreferredLeaders {
         return false;
     }
 
-    private List<Integer> candidates(GroupPlacement group) {
+    private List<Integer> candidates(DataGroupPlacement group) {
         return group.ordered(group.nodes()).stream()
                 .filter(node -> !drained.contains(node))
                 .limit(group.reassignment() == null ? Long.MAX_VALUE : 1)
@@ -74,7 +74,7 @@ public final class PreferredLeaders {
                 .toList();
     }
 
-    private List<GroupPlacement> led(int node) {
+    private List<DataGroupPlacement> led(int node) {
         return led.computeIfAbsent(node, _ -> new ArrayList<>());
     }
 }

@@ -1,7 +1,7 @@
 package io.takhin.daemon.kafka.topic;
 
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.api.KafkaErrors;
@@ -87,11 +87,11 @@ public record ReassignmentHandlers(Backend backend) {
                         .setRemovingReplicas(next.removing(now)));
     }
 
-    private Optional<GroupPlacement> placement(TopicState topic, int number) {
+    private Optional<DataGroupPlacement> placement(TopicState topic, int number) {
         return backend.metadata().control().placed(topic.groups().get(number));
     }
 
-    private static boolean isMoving(GroupPlacement placement, List<Integer> replicas) {
+    private static boolean isMoving(DataGroupPlacement placement, List<Integer> replicas) {
         return !replicas.isEmpty() && !placement.nodes().equals(replicas);
     }
 
@@ -171,7 +171,8 @@ public record ReassignmentHandlers(Backend backend) {
                                     + " see the column GROUP of takhin topic describe -o wide");
         }
 
-        private CompletableFuture<ApiError> start(GroupPlacement placement, List<Integer> now, List<Integer> nodes) {
+        private CompletableFuture<ApiError> start(
+                DataGroupPlacement placement, List<Integer> now, List<Integer> nodes) {
             var target = placement.ordered(placement.nodes());
             if (target.equals(nodes)) {
                 return CompletableFuture.completedFuture(ApiError.NONE);
@@ -192,7 +193,7 @@ public record ReassignmentHandlers(Backend backend) {
             return reassign(placement, new Reassignment(nodes, target));
         }
 
-        private CompletableFuture<ApiError> cancel(GroupPlacement placement, List<Integer> now) {
+        private CompletableFuture<ApiError> cancel(DataGroupPlacement placement, List<Integer> now) {
             var running = placement.reassignment();
             if (!isMoving(placement, now)) {
                 return answer(Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
@@ -203,7 +204,7 @@ public record ReassignmentHandlers(Backend backend) {
                     : reassign(placement, new Reassignment(running.before(), running.before()));
         }
 
-        private CompletableFuture<ApiError> reassign(GroupPlacement placement, Reassignment wanted) {
+        private CompletableFuture<ApiError> reassign(DataGroupPlacement placement, Reassignment wanted) {
             return backend.reassign(placement.group(), wanted, options).thenApply(KafkaErrors::of);
         }
 

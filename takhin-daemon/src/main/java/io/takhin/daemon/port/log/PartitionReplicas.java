@@ -1,6 +1,6 @@
 package io.takhin.daemon.port.log;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.List;
 import java.util.OptionalInt;
@@ -29,7 +29,7 @@ public record PartitionReplicas(OptionalInt leader, int leaderEpoch, List<Intege
      * The replicas as reported to clients. With a placement all of them, in the order of its reassignment. Otherwise
      * the nodes of the topic's assignment that have a replica, in its order; all if there is none of them.
      */
-    public PartitionReplicas reported(TopicState topic, int partition, @Nullable GroupPlacement placement) {
+    public PartitionReplicas reported(TopicState topic, int partition, @Nullable DataGroupPlacement placement) {
         var named = placement != null
                 ? placement.ordered(replicas)
                 : topic.assigned().of(partition).stream()

@@ -1,7 +1,6 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.model.PartitionId;
-
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;

@@ -3,8 +3,8 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -110,9 +110,9 @@ final class SampleEntries {
                 new MetadataCommand.ReplaceGroup(placement(4, 3), true));
     }
 
-    private static GroupPlacement placement(int group, int parent) {
-        var seed = new GroupSeed(List.of(new NodeAddress(1, "db1:7000")), 10_000);
-        return GroupPlacement.first(group, List.of(1, 2, 3, 4), 3, seed, parent);
+    private static DataGroupPlacement placement(int group, int parent) {
+        var seed = new DataGroupSeed(List.of(new NodeAddress(1, "db1:7000")), 10_000);
+        return DataGroupPlacement.first(group, List.of(1, 2, 3, 4), 3, seed, parent);
     }
 
     static List<DataCommand> data() {

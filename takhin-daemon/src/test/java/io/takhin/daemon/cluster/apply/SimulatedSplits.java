@@ -3,8 +3,8 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.placement.Regrouper;
 import io.takhin.daemon.core.FeatureLevel;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.GroupSeed;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.replica.CommandReply;
@@ -42,7 +42,7 @@ final class SimulatedSplits implements Regrouper.DataGroups {
         } else if (!image.control().isPlaced()) {
             propose(new MetadataCommand.Balance(true, VOTERS));
         } else if (image.dataGroups() == CHILD) {
-            var child = GroupPlacement.first(CHILD, VOTERS, 3, new GroupSeed(List.of(), 1), 0);
+            var child = DataGroupPlacement.first(CHILD, VOTERS, 3, new DataGroupSeed(List.of(), 1), 0);
             propose(new MetadataCommand.PlaceGroups(List.of(child)));
         } else if (isQuiet()) {
             var next = Regrouping.next(image, 0, CHILD, true).partitions();

@@ -1,10 +1,9 @@
 package io.takhin.daemon.cluster.membership;
 
-import io.takhin.common.net.NodeTls;
-
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.node.IdleRaftGroups;
 import io.takhin.daemon.cluster.node.NoMessages;
@@ -40,8 +39,8 @@ class MemberMonitorTest {
         // Given: a node that was reachable a moment ago and has stopped
         var address = "127.0.0.1:" + FreePorts.next();
         var voters = Map.of(1, address, 2, "127.0.0.1:" + FreePorts.next());
-        var options =
-                new RaftOptions(1, address, address, CLUSTER, 1, voters, directory, 2, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
+        var options = new RaftOptions(
+                1, address, address, CLUSTER, 1, voters, directory, 2, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
         NodeIdentity.claim(options);
         new RaftGroupDirectories(options, IDS).create();
         var groups = IdleRaftGroups.of(IDS, directory);

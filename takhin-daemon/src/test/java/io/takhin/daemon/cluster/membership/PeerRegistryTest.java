@@ -1,11 +1,10 @@
 package io.takhin.daemon.cluster.membership;
 
-import io.takhin.common.net.NodeTls;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.port.NodeCondition;
@@ -36,8 +35,8 @@ class PeerRegistryTest {
     }
 
     private PeerRegistry registry() {
-        var options =
-                new RaftOptions(1, ADDRESS, ADDRESS, CLUSTER, 1, Map.of(), directory, 3, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
+        var options = new RaftOptions(
+                1, ADDRESS, ADDRESS, CLUSTER, 1, Map.of(), directory, 3, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
         var identity = new NodeIdentity(1, CLUSTER, 1, List.of(), "first", NodeIdentity.Stage.FORMED, 0, 0, 1);
         return new PeerRegistry(
                 identity, options, new KnownIncarnations(directory, List.of(), 1), InstantSource.system());

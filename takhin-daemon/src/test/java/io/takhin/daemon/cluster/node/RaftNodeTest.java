@@ -1,9 +1,8 @@
 package io.takhin.daemon.cluster.node;
 
-import io.takhin.common.net.NodeTls;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.peer.PeerGate;

@@ -7,9 +7,9 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.Decision;
-import io.takhin.daemon.core.metadata.GroupPlacement;
-import io.takhin.daemon.core.metadata.GroupSeed;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
@@ -43,7 +43,7 @@ class RegrouperTest implements Regrouper.DataGroups {
         decide(new MetadataCommand.CreateTopic(ORDERS, "orders", 4, 3, Map.of(), 0, null));
         decide(new MetadataCommand.Balance(true, NODES));
         decide(new MetadataCommand.PlaceGroups(
-                List.of(GroupPlacement.first(1, NODES, 3, new GroupSeed(List.of(), 9), 0))));
+                List.of(DataGroupPlacement.first(1, NODES, 3, new DataGroupSeed(List.of(), 9), 0))));
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.placement.SimulatedRaftGroup.Entry;
 import io.takhin.daemon.cluster.placement.SimulatedRaftGroup.Replica;
 import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.MemberSteps;
@@ -167,7 +167,7 @@ final class SimulatedHost {
         placed = done;
     }
 
-    private boolean isObsolete(GroupPlacement placement) {
+    private boolean isObsolete(DataGroupPlacement placement) {
         if (placement.nodes().isEmpty() || cluster.bug() == PlantedBug.REPLICA_DELETED_EARLY) {
             return true;
         }
@@ -188,7 +188,7 @@ final class SimulatedHost {
         }
     }
 
-    private void drive(SimulatedRaftGroup group, GroupPlacement placement) {
+    private void drive(SimulatedRaftGroup group, DataGroupPlacement placement) {
         var voters = group.last().voters();
         var next = MemberSteps.next(
                 voters.nodes(),

@@ -6,8 +6,8 @@ import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.placement.SimulatedRaftGroup.Entry;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.Decision;
-import io.takhin.daemon.core.metadata.GroupSeed;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -84,7 +84,7 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
             hosts.put(id, new SimulatedHost(id, racks.apply(id), this));
             voters.add(host(id));
         }
-        var seedOfAll = new GroupSeed(membership().voters(), 1);
+        var seedOfAll = new DataGroupSeed(membership().voters(), 1);
         for (int number = 0; number < FIRST_GROUPS; number++) {
             var first = first(number, seedOfAll);
             groups.add(new SimulatedRaftGroup(number, first, this));
@@ -92,7 +92,7 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
         }
     }
 
-    static Entry first(int group, GroupSeed seed) {
+    static Entry first(int group, DataGroupSeed seed) {
         var ids = seed.voters().stream().map(NodeAddress::id).toList();
         return new Entry(seed.term(), 0, DataGroupImage.empty(group), new Voters(0, ids));
     }

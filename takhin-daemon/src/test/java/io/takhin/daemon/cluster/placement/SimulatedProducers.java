@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.core.replica.AppendEntry;
@@ -134,7 +134,7 @@ final class SimulatedProducers {
         }
         var group = found.get();
         var placement = cluster.image().control().placed(group.number);
-        boolean givenUp = placement.filter(GroupPlacement::isGivenUp).isPresent();
+        boolean givenUp = placement.filter(DataGroupPlacement::isGivenUp).isPresent();
         var voters = givenUp
                 ? new Voters(0, placement.get().nodes())
                 : group.committed().voters();

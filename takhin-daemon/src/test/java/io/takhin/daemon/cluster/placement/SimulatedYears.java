@@ -8,8 +8,8 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.placement.SimulatedRaftGroup.Entry;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Decision;
-import io.takhin.daemon.core.metadata.GroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.Reassignment;
@@ -121,7 +121,7 @@ final class SimulatedYears {
         while (cluster.image().partitionCount()
                 < (long) size.partitions * cluster.hosts().size() / size.nodes) {
             int replicas = random.nextInt(50) > 0 ? 3 : any(List.of(1, 2, 5));
-            if (cluster.planner().groupsFor(replicas) instanceof Outcome.Done<List<GroupPlacement>>(var added)) {
+            if (cluster.planner().groupsFor(replicas) instanceof Outcome.Done<List<DataGroupPlacement>>(var added)) {
                 assertTrue(added.isEmpty() || cluster.decide(new MetadataCommand.PlaceGroups(added)));
                 var id = new TopicId(random.nextLong(), random.nextLong());
                 int partitions = 1 + random.nextInt(Math.min(PARTITIONS_EACH_MAX, size.partitions / 10));
@@ -152,7 +152,7 @@ final class SimulatedYears {
         createTopics();
     }
 
-    private void reassign(GroupPlacement group) {
+    private void reassign(DataGroupPlacement group) {
         var nodes = new ArrayList<>(staying().stream().map(SimulatedHost::id).toList());
         Collections.shuffle(nodes, random);
         var wanted = nodes.stream().limit(group.replicas()).toList();
@@ -193,7 +193,7 @@ final class SimulatedYears {
         return host.replica(group.number).last;
     }
 
-    private void recover(GroupPlacement lost, Optional<SimulatedHost> best, Voters voters) {
+    private void recover(DataGroupPlacement lost, Optional<SimulatedHost> best, Voters voters) {
         var next =
                 cluster.planner().replacement(lost, best.map(SimulatedHost::id)).orElseThrow();
         var command = new MetadataCommand.ReplaceGroup(next, best.isEmpty() ? true : null);

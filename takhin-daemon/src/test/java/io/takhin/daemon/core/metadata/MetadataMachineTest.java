@@ -97,7 +97,8 @@ class MetadataMachineTest {
         var longest = Map.of("k", "v".repeat(MetadataMachine.CONFIG_CHARS_MAX - 1));
 
         // Then
-        assertEquals(Reason.INVALID_CONFIG, refused(CLUSTER, new CreateTopic(ORDERS, "orders", 1, 1, tooLong, 5, null)));
+        assertEquals(
+                Reason.INVALID_CONFIG, refused(CLUSTER, new CreateTopic(ORDERS, "orders", 1, 1, tooLong, 5, null)));
         assertEquals(Reason.INVALID_CONFIG, refused(WITH_ORDERS, new AlterConfigs(ORDERS, tooLong, List.of())));
         var full = after(WITH_ORDERS, new AlterConfigs(ORDERS, longest, List.of()));
         assertEquals(Reason.INVALID_CONFIG, refused(full, new AlterConfigs(ORDERS, Map.of("l", ""), List.of())));

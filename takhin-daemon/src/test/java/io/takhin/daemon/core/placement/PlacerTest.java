@@ -3,7 +3,7 @@ package io.takhin.daemon.core.placement;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.PlacementNode.State;
 import io.takhin.daemon.core.placement.Placer.Scope;
@@ -134,7 +134,7 @@ class PlacerTest {
         var random = new Random(seed);
         var nodes = new ArrayList<>(nodes(5));
         var bytes = new long[30];
-        List<GroupPlacement> groups = IntStream.range(0, 30)
+        List<DataGroupPlacement> groups = IntStream.range(0, 30)
                 .mapToObj(number -> group(number, 1, 2, 3))
                 .toList();
         for (int step = 0; step < 100; step++) {
@@ -159,7 +159,7 @@ class PlacerTest {
         }
     }
 
-    private static List<PlacementMove> plan(List<PlacementNode> nodes, List<GroupPlacement> groups) {
+    private static List<PlacementMove> plan(List<PlacementNode> nodes, List<DataGroupPlacement> groups) {
         return new Placer(nodes, groups, _ -> 0).plan(_ -> Optional.of(Scope.BALANCE));
     }
 
@@ -179,18 +179,18 @@ class PlacerTest {
         return new PlacementNode(new NodeAddress(id, "db" + id + ":7000"), rack, state, freeBytes);
     }
 
-    private static GroupPlacement group(int number, Integer... nodes) {
-        return GroupPlacement.first(number, List.of(nodes), 3, null, null);
+    private static DataGroupPlacement group(int number, Integer... nodes) {
+        return DataGroupPlacement.first(number, List.of(nodes), 3, null, null);
     }
 
-    private static List<GroupPlacement> after(List<GroupPlacement> groups, List<PlacementMove> moves) {
-        var after = new HashMap<Integer, GroupPlacement>();
+    private static List<DataGroupPlacement> after(List<DataGroupPlacement> groups, List<PlacementMove> moves) {
+        var after = new HashMap<Integer, DataGroupPlacement>();
         groups.forEach(group -> after.put(group.group(), group));
         moves.forEach(move -> after.put(move.before().group(), move.after()));
         return List.copyOf(after.values());
     }
 
-    private static Map<Integer, Integer> replicas(List<GroupPlacement> groups) {
+    private static Map<Integer, Integer> replicas(List<DataGroupPlacement> groups) {
         var count = new HashMap<Integer, Integer>();
         groups.forEach(group -> group.nodes().forEach(node -> count.merge(node, 1, Integer::sum)));
         return count;

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * The data groups that have a replica on this node, stored in {@code groups.json}. Without the file these are all that
  * the cluster began with. Thread-safe.
  */
-public final class HostedGroups {
+public final class HostedDataGroups {
 
     private static final String FILE = "groups.json";
     private static final int VERSION = 1;
@@ -35,15 +35,15 @@ public final class HostedGroups {
         }
     }
 
-    private HostedGroups(Path directory, Content content) {
+    private HostedDataGroups(Path directory, Content content) {
         this.directory = directory;
         this.content = content;
     }
 
     /** Reads the file in a data directory of a cluster that began with this number of data groups. */
-    public static HostedGroups in(Path directory, int dataGroups) throws IOException {
+    public static HostedDataGroups in(Path directory, int dataGroups) throws IOException {
         var file = directory.resolve(FILE);
-        return new HostedGroups(
+        return new HostedDataGroups(
                 directory,
                 Files.exists(file)
                         ? NodeFiles.read(file, Content.class)
@@ -58,7 +58,7 @@ public final class HostedGroups {
 
     /** Marks a new directory as one without data groups; the node gets its replicas from the cluster. */
     public static void none(Path directory) throws IOException {
-        new HostedGroups(directory, new Content(VERSION, List.of(), List.of())).write();
+        new HostedDataGroups(directory, new Content(VERSION, List.of(), List.of())).write();
     }
 
     /** The numbers of the data groups. */

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
+import io.takhin.cli.fake.ConsumerGroupReplies;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.Golden;
-import io.takhin.cli.fake.GroupReplies;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.group.ConsumerGroupDelete;
 import io.takhin.common.admin.group.ConsumerGroupSeek;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class GroupCommandsTest {
+class ConsumerGroupCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"table", "wide", "json", "jsonl", "yaml", "name"})
@@ -35,7 +35,7 @@ class GroupCommandsTest {
                 "group seek billing --to 12",
                 "group delete billing reports --if-exists --yes")) {
             // Given
-            var cli = new CliRun(GroupReplies.groups());
+            var cli = new CliRun(ConsumerGroupReplies.groups());
             var words = new ArrayList<>(List.of(line.split(" ")));
             words.addAll(List.of("-o", form));
 
@@ -53,7 +53,7 @@ class GroupCommandsTest {
     @ValueSource(strings = {"list", "describe", "lag", "seek", "delete"})
     void explainsEveryCommand(String verb) throws IOException {
         // Given
-        var cli = new CliRun(GroupReplies.groups());
+        var cli = new CliRun(ConsumerGroupReplies.groups());
 
         // When
         var code = cli.run("group", verb, "--help");
@@ -67,7 +67,7 @@ class GroupCommandsTest {
     @CsvSource({"1542, 0", "1541, 10", "0, 10"})
     void endsWithTenWhenTheGroupIsFurtherBehindThanAllowed(String max, int expected) {
         // Given
-        var cli = new CliRun(GroupReplies.groups());
+        var cli = new CliRun(ConsumerGroupReplies.groups());
 
         // When
         var code = cli.run("group", "lag", "billing", "--max", max);
@@ -84,7 +84,7 @@ class GroupCommandsTest {
     @ValueSource(strings = {"start", "end", "17", "-5", "@1769860800000"})
     void asksForThePlaceAsItIsWritten(String place) {
         // Given
-        var client = GroupReplies.groups();
+        var client = ConsumerGroupReplies.groups();
 
         // When
         new CliRun(client).run("group", "seek", "billing", "--to", place, "-t", "orders", "-p", "3", "--dry-run");
@@ -115,7 +115,7 @@ class GroupCommandsTest {
     @Test
     void needsConsentToDelete() {
         // Given
-        var client = GroupReplies.groups();
+        var client = ConsumerGroupReplies.groups();
         var cli = new CliRun(client);
 
         // When

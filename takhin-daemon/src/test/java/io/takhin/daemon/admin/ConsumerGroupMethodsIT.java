@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the methods for consumer groups over HTTP, with groups in memory. */
-class GroupMethodsIT {
+class ConsumerGroupMethodsIT {
 
     private static final NamedPartition FIRST = new NamedPartition("t", 0);
     private static final NamedPartition SECOND = new NamedPartition("t", 1);

@@ -13,9 +13,9 @@ import io.takhin.common.admin.topic.Change;
 import java.util.List;
 
 /** Replies for consumer groups, for golden files. */
-public final class GroupReplies {
+public final class ConsumerGroupReplies {
 
-    private GroupReplies() {}
+    private ConsumerGroupReplies() {}
 
     /** A client with answers to all methods for consumer groups. */
     public static FakeAdminClient groups() {

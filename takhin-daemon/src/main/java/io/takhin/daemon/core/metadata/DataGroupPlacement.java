@@ -18,49 +18,49 @@ import org.jspecify.annotations.Nullable;
  * @param parent the group that it takes half of the partitions of, null once it has them
  * @param reassignment what a client requested, null if the cluster chooses the nodes
  */
-public record GroupPlacement(
+public record DataGroupPlacement(
         int group,
         List<Integer> nodes,
         int replicas,
         long version,
-        @Nullable GroupSeed seed,
+        @Nullable DataGroupSeed seed,
         @Nullable Integer parent,
         @Nullable Reassignment reassignment) {
 
     /** Copies the lists. */
-    public GroupPlacement {
+    public DataGroupPlacement {
         nodes = nodes.stream().sorted().distinct().toList();
     }
 
     /** The first placement of a group. */
-    public static GroupPlacement first(
-            int group, List<Integer> nodes, int replicas, @Nullable GroupSeed seed, @Nullable Integer parent) {
-        return new GroupPlacement(group, nodes, replicas, 1, seed, parent, null);
+    public static DataGroupPlacement first(
+            int group, List<Integer> nodes, int replicas, @Nullable DataGroupSeed seed, @Nullable Integer parent) {
+        return new DataGroupPlacement(group, nodes, replicas, 1, seed, parent, null);
     }
 
     /** A copy on other nodes. */
-    public GroupPlacement on(List<Integer> newNodes) {
-        return new GroupPlacement(group, newNodes, replicas, version, null, parent, reassignment);
+    public DataGroupPlacement on(List<Integer> newNodes) {
+        return new DataGroupPlacement(group, newNodes, replicas, version, null, parent, reassignment);
     }
 
     /** A copy that has all partitions that it takes from another group. */
-    public GroupPlacement complete() {
-        return new GroupPlacement(group, nodes, replicas, version, seed, null, reassignment);
+    public DataGroupPlacement complete() {
+        return new DataGroupPlacement(group, nodes, replicas, version, seed, null, reassignment);
     }
 
-    GroupPlacement with(@Nullable Reassignment newReassignment) {
-        return new GroupPlacement(group, nodes, replicas, version, seed, parent, newReassignment);
+    DataGroupPlacement with(@Nullable Reassignment newReassignment) {
+        return new DataGroupPlacement(group, nodes, replicas, version, seed, parent, newReassignment);
     }
 
     /** The version after this one, with other nodes; this one if they are the same. */
-    GroupPlacement movedTo(List<Integer> newNodes) {
-        var moved = new GroupPlacement(group, newNodes, replicas, version + 1, null, parent, reassignment);
+    DataGroupPlacement movedTo(List<Integer> newNodes) {
+        var moved = new DataGroupPlacement(group, newNodes, replicas, version + 1, null, parent, reassignment);
         return moved.nodes.equals(nodes) ? this : moved;
     }
 
     /** A copy that is replaced by another group, and stays on these nodes until that has its partitions. */
-    GroupPlacement givenUp(List<Integer> remaining) {
-        return new GroupPlacement(group, remaining, 0, version + 1, null, null, null);
+    DataGroupPlacement givenUp(List<Integer> remaining) {
+        return new DataGroupPlacement(group, remaining, 0, version + 1, null, null, null);
     }
 
     /** Whether the group is being replaced by another one. */

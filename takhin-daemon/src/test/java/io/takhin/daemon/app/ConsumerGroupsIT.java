@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operator requests for consumer groups with real consumers. */
-class GroupsIT {
+class ConsumerGroupsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

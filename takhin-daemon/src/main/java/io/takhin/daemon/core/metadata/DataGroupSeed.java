@@ -9,10 +9,10 @@ import java.util.List;
  * @param term its first term. Partitions of another group can change to it only if this is higher than the term there,
  *     because clients know terms as leader epochs, which never decrease
  */
-public record GroupSeed(List<NodeAddress> voters, long term) {
+public record DataGroupSeed(List<NodeAddress> voters, long term) {
 
     /** Copies the list. */
-    public GroupSeed {
+    public DataGroupSeed {
         voters = List.copyOf(voters);
     }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Consumer groups whose offsets a test sets. */
-final class ScriptedGroups implements ConsumerGroupAdmin {
+final class ScriptedConsumerGroups implements ConsumerGroupAdmin {
 
     private final Map<String, Map<NamedPartition, Long>> offsets = new TreeMap<>();
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Consumer groups in memory. */
-final class FakeGroups implements ConsumerGroupAdmin {
+final class FakeConsumerGroups implements ConsumerGroupAdmin {
 
     private final Map<String, Description> groups = new ConcurrentHashMap<>();
     private final Map<String, Map<NamedPartition, Long>> offsets = new ConcurrentHashMap<>();

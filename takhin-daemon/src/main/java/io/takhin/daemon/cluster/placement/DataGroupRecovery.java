@@ -14,7 +14,7 @@ import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.core.metadata.GroupPlacement;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.raft.RaftMember;
@@ -29,7 +29,7 @@ import java.util.concurrent.ExecutionException;
  * Continues a data group that has lost its majority for good with the most up-to-date log of the remaining nodes. A new
  * group takes over its partitions, so that the lost nodes can't continue the old one if they return. Blocks the caller.
  */
-public record GroupRecovery(
+public record DataGroupRecovery(
         RaftGroups groups,
         MemberMonitor monitor,
         MetadataClient metadata,
@@ -73,7 +73,7 @@ public record GroupRecovery(
     }
 
     /** The node to continue with; empty if there is none, and the operator accepts their loss. */
-    private Optional<Integer> survivor(GroupPlacement lost, ClusterRecoverGroup.Request request) {
+    private Optional<Integer> survivor(DataGroupPlacement lost, ClusterRecoverGroup.Request request) {
         var survivors = groups.metadata().members().stream()
                 .filter(member -> monitor.alive(member.id()))
                 .flatMap(member -> ask(lost.group(), member).stream())
@@ -126,7 +126,7 @@ public record GroupRecovery(
         if (question.apply()) {
             if (metadata.control()
                     .placed(group.number())
-                    .filter(GroupPlacement::isGivenUp)
+                    .filter(DataGroupPlacement::isGivenUp)
                     .isEmpty()) {
                 throw new IOException(group.name() + " is still in use");
             }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param leader its leader, empty if unknown
  * @param term its term, -1 if unknown
  */
-public record LocatedGroup(UUID id, String name, Optional<RaftMember> leader, long term, List<RaftMember> members) {
+public record LocatedRaftGroup(UUID id, String name, Optional<RaftMember> leader, long term, List<RaftMember> members) {
 
     /** Copies the list. */
-    public LocatedGroup {
+    public LocatedRaftGroup {
         members = List.copyOf(members);
     }
 
