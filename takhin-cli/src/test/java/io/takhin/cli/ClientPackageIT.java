@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs commands from the client package as on macOS: without the launcher in C, the daemon's jars and the native
  * libraries of Linux, without /proc (which needs root), and with tools that refuse the options of GNU.
  */
+@Tag("long")
 class ClientPackageIT {
 
     private static final Path PACKAGING = Path.of("..", "packaging").toAbsolutePath();

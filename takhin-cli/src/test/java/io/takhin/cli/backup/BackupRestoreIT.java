@@ -43,6 +43,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restores a cluster under load to random times: each partition has what was acknowledged before, nothing that was sent
  * later, in order and once; transactions are whole or absent; consumer groups have the offsets of that time.
  */
+@Tag("long")
 class BackupRestoreIT {
 
     /** The number of restores for each period. */

@@ -41,10 +41,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between real nodes: in a new cluster, and in one that was open before. */
+@Tag("long")
 class ClusterTlsIT {
 
     private static final Duration PATIENCE = ClusterProcesses.PATIENCE;

@@ -42,10 +42,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Converts a node without consensus to a cluster of one, with kills at several steps. Nothing may be lost. */
+@Tag("long")
 class ConversionIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -33,10 +33,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Open connections end on all nodes when the token, the password or the user that they logged in with is gone. */
+@Tag("long")
 class EndedLoginsIT {
 
     private static final String PASSWORD = "correct horse";

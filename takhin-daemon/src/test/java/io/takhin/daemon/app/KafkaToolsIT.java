@@ -23,10 +23,12 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's command line tools, each in a separate process with the options of its script. */
+@Tag("long")
 class KafkaToolsIT {
 
     private static final String TOOLS = "org.apache.kafka.tools.";

@@ -34,6 +34,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three daemons in a rack each, with a plain listener and one with TLS: clients stay on the listener that they came
  * through, and consumers read from the replica in their rack.
  */
+@Tag("long")
 class ListenersAndRacksIT {
 
     private static final int[] NODES = {1, 2, 3};

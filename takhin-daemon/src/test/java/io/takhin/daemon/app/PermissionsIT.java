@@ -67,6 +67,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures which permissions each admin method and each Kafka API needs, and compares them with the documentation:
  * every request is sent by a user who has all permissions but one.
  */
+@Tag("long")
 class PermissionsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

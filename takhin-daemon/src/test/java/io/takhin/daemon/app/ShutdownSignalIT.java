@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * SIGTERM at random moments of a start and of a shutdown. {@code -Dtakhin.signals=N} sends more of them,
  * {@code -Dtakhin.seed=N} at the same moments again.
  */
+@Tag("long")
 class ShutdownSignalIT {
 
     private static final int ROUNDS = Integer.getInteger("takhin.signals", 2);

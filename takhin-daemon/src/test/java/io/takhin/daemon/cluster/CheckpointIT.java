@@ -16,10 +16,12 @@ import io.takhin.daemon.port.NewTopic;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checkpoints allow the Raft log to be purged, and a node that missed the purged entries catches up. */
+@Tag("long")
 class CheckpointIT {
 
     /** Files of 4 MB, a checkpoint per second or MB, and one more round for the purge on a slow machine. */

@@ -41,10 +41,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters with more nodes than replicas, in one JVM. */
+@Tag("long")
 class PlacementIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Kills a backend's process repeatedly and checks that all acknowledged changes survive. More rounds:
  * {@code -Dtakhin.crash.rounds=100}; repeat a run: {@code -Dtakhin.crash.seed=N}.
  */
+@Tag("long")
 class DirectBackendCrashIT {
 
     private static final int ROUNDS = Integer.getInteger("takhin.crash.rounds", 3);

@@ -21,10 +21,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that was cut off, or paused, while others went on without it tells nothing that is not true any more. */
+@Tag("long")
 class DeposedLeaderIT {
 
     private static final String TOPIC = "register";

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * group protocol, while leaders are killed. A seed fixes the kills; {@code -Dtakhin.seed} and {@code -Dtakhin.faults}
  * ask for others and for more.
  */
+@Tag("long")
 class ExactlyOnceIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Something else fills the disk of the leader, while the other nodes have free space. */
+@Tag("long")
 class LeaderDiskFullIT {
 
     private static final String TOPIC = "orders";

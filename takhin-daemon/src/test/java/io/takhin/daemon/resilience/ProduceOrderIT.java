@@ -19,6 +19,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Producers without idempotence send more at once than a node queues. It must read more slowly: refused records would
  * be sent again after later ones, or be lost with {@code acks=0}.
  */
+@Tag("long")
 class ProduceOrderIT {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
