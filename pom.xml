@@ -30,10 +30,12 @@
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <build.dir>target</build.dir>
 
-    <!-- Each test JVM: what the libraries need of the JDK (shared with the launcher) and a bounded heap. -->
     <!-- Tests with this tag run with -Plong, or if they are named with -Dit.test. -->
     <test.excluded>long</test.excluded>
-    <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError</test.jvm>
+    <!-- Short tests end before the optimizing compiler pays off. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Each test JVM: what the libraries need of the JDK (shared with the launcher) and a bounded heap. -->
+    <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError ${test.jit}</test.jvm>
 
     <version.archunit>1.5.0</version.archunit>
     <version.avro>1.12.1</version.avro>
@@ -686,6 +688,7 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
+          <excludedGroups>${test.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <!-- One for each processor of a small machine. -->
           <forkCount>2</forkCount>
@@ -733,6 +736,7 @@
       </activation>
       <properties>
         <test.excluded/>
+        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
       </properties>
     </profile>
     <!-- The launcher's build (./takhin): classes and jars only, in a directory of their own, so that a later `mvn verify`
@@ -831,6 +835,10 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- NullAway reads type annotations of compiled classes. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <!-- Each javac runs for seconds, too short for the optimizing compiler. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J-Xms512m</arg>
                 <!-- Error Prone works inside javac. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each build simulates the same clusters, {@code -Dtakhin.simulation=PT2H} others for longer, and
  * {@code -Dtakhin.seed=N} one cluster again.
  */
+@Tag("long")
 class ReplicaSimulationTest {
 
     private static final int STEPS = 20_000;

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Each build simulates the same clusters, {@code -Dtakhin.simulation=PT1H} others for longer, and
  * {@code -Dtakhin.seed=N} one cluster again. {@code -Dtakhin.years=3} adds a large cluster, which takes minutes.
  */
+@Tag("long")
 class PlacementSimulationTest {
 
     private static final int SMALL_CLUSTERS = 5;
