@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,8 +115,13 @@ class PeerPortTest {
 
     private static int next(Socket connection) throws IOException {
         try (connection) {
+            // Linux drops half-open connections silently when their listener closes; only sending shows it. A server
+            // that still has the connection does not see this byte.
+            connection.sendUrgentData(0);
             return connection.getInputStream().read();
-        } catch (SocketException reset) {
+        } catch (SocketTimeoutException open) {
+            throw open;
+        } catch (IOException reset) {
             return -1;
         }
     }
