@@ -17,6 +17,6 @@ public record NodeConfig(
         String clusterId,
 
         @Setting("")
-        @Doc("The rack or zone of this node. Consumers with the same client.rack read from it instead of from the"
-                + " leader.")
+        @Doc("The rack or zone of this node. The replicas of a partition are placed in different racks, if there"
+                + " are enough. Consumers with the same client.rack read from it instead of from the leader.")
         String rack) {}

@@ -151,7 +151,7 @@ public final class DataGroup implements ClusterMachine {
 
     /**
      * Replaces the outcome of appends to offline replicas: other nodes have the records, but this node can't confirm
-     * it.
+     * it. {@link AppendReply#read} reports that as an unknown outcome.
      */
     private List<Outcome<Appended>> known(List<PartitionId> partitions, List<Outcome<Appended>> outcomes) {
         if (replicas.noneOffline()) {
