@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -178,7 +179,10 @@ class LogFlushTest {
             var log = log(store, topic.partition(0));
             var pieces = new ArrayList<Piece>();
             var writeback = new SegmentWriteback(
-                    log.unified(), (file, from, bytes) -> pieces.add(new Piece(file, from, bytes)), Runnable::run);
+                    log.unified(),
+                    (file, from, bytes) -> pieces.add(new Piece(file, from, bytes)),
+                    Runnable::run,
+                    () -> 0);
 
             // When
             for (int i = 0; i < 1000; i++) {
@@ -196,6 +200,28 @@ class LogFlushTest {
             }
             assertEquals(store.segment(topic, 0, ".log"), ends.firstKey());
             assertEquals(2, ends.size());
+        }
+    }
+
+    @Test
+    void writesSlowlyGrowingSegmentsAheadInSmallPieces() throws Exception {
+        try (var store = new TestStore(temporary.resolve("logs"))) {
+            // Given
+            var log = log(store, store.create("orders", 1, Map.of()).partition(0));
+            var sizes = new ArrayList<Long>();
+            var nowNs = new AtomicLong();
+            var writeback =
+                    new SegmentWriteback(log.unified(), (_, _, bytes) -> sizes.add(bytes), Runnable::run, nowNs::get);
+
+            // When: 10 KB per second
+            for (int i = 0; i < 20; i++) {
+                nowNs.addAndGet(1_000_000_000);
+                append(log, batch("x".repeat(10_000)));
+                writeback.appended();
+            }
+
+            // Then
+            assertEquals(List.of(68L << 10, 68L << 10), sizes);
         }
     }
 

@@ -4,7 +4,9 @@ import io.takhin.daemon.file.Writeback;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.jspecify.annotations.Nullable;
@@ -20,24 +22,36 @@ public final class SegmentWriteback {
 
     private static final int CHUNK_BYTES = 1 << 20;
 
+    /**
+     * Less is written after a while. Partitions that grow slowly at the same rate would otherwise all write a chunk at
+     * the same moment, and the syncs of the Raft log would wait behind them.
+     */
+    private static final int SMALL_CHUNK_BYTES = 64 << 10;
+
+    private static final long SMALL_CHUNK_AFTER_NS = TimeUnit.SECONDS.toNanos(1);
+
     /** Size of a page of the page cache. A page that is written before it is full would be written twice. */
     private static final int PAGE_BYTES = 4096;
 
     private final UnifiedLog log;
     private final Start start;
     private final Executor executor;
+    private final LongSupplier clockNs;
     private final AtomicBoolean writing = new AtomicBoolean();
     private @Nullable LogSegment segment;
     private int startedUpTo;
+    private long startedNs;
 
     SegmentWriteback(UnifiedLog log, LogScheduler scheduler) {
-        this(log, Writeback::start, task -> scheduler.after(0, "writeback", task));
+        this(log, Writeback::start, task -> scheduler.after(0, "writeback", task), System::nanoTime);
     }
 
-    public SegmentWriteback(UnifiedLog log, Start start, Executor executor) {
+    public SegmentWriteback(UnifiedLog log, Start start, Executor executor, LongSupplier clockNs) {
         this.log = log;
         this.start = start;
         this.executor = executor;
+        this.clockNs = clockNs;
+        this.startedNs = clockNs.getAsLong();
     }
 
     /** Starts writing a part of a file to disk. */
@@ -54,11 +68,17 @@ public final class SegmentWriteback {
             startedUpTo = 0;
         }
         int end = active.size() / PAGE_BYTES * PAGE_BYTES;
-        if (end - startedUpTo >= CHUNK_BYTES && writing.compareAndSet(false, true)) {
+        if (isDue(end - startedUpTo) && writing.compareAndSet(false, true)) {
             int from = startedUpTo;
             startedUpTo = end;
+            startedNs = clockNs.getAsLong();
             executor.execute(() -> write(active, from, end - from));
         }
+    }
+
+    private boolean isDue(int bytes) {
+        return bytes >= CHUNK_BYTES
+                || (bytes >= SMALL_CHUNK_BYTES && clockNs.getAsLong() - startedNs >= SMALL_CHUNK_AFTER_NS);
     }
 
     private void write(LogSegment written, int from, int bytes) {
