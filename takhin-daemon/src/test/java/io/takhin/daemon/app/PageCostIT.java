@@ -32,6 +32,9 @@ class PageCostIT {
     void pagesCostLittle() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 3)) {
             // As packages run it, unlike the nodes of other tests.
+            cluster.set(
+                    "JDK_JAVA_OPTIONS",
+                    "@" + Path.of("..", "packaging", "jvm", "serve.jvm").toAbsolutePath());
             cluster.set("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4");
             cluster.startVoters(1, 2, 3);
             try (var _ = new PageSamples(cluster.kafka(1))) {
