@@ -52,9 +52,13 @@ class ReassignmentIT {
                         .all());
                 cluster.await(
                         "three replicas",
-                        () -> cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false))
-                                .moves()
-                                .isEmpty());
+                        () -> replicas(admin, 0).size() == 3
+                                && cluster.call(
+                                                1,
+                                                AdminMethods.CLUSTER_BALANCE,
+                                                new ClusterBalance.Request(true, false))
+                                        .moves()
+                                        .isEmpty());
                 try (var clients = new NumberedClients(cluster.kafka(1))) {
                     clients.awaitProgress();
                     moves(cluster, admin);

@@ -85,7 +85,7 @@ final class Attackers {
     private static final long PAUSE_NS = 200_000_000;
 
     /** How long an attack without any request in time, as on a busy machine, is still tried. */
-    private static final long LATE_NS = Duration.ofSeconds(40).toNanos();
+    private static final long LATE_NS = Duration.ofMinutes(3).toNanos();
 
     private final long endNs;
     private final long seed;

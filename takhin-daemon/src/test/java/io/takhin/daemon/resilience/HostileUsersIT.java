@@ -99,7 +99,7 @@ class HostileUsersIT {
                     .redirectOutput(directory.resolve("attackers").toFile())
                     .start();
             try {
-                assertTrue(process.waitFor(SECONDS + 120, TimeUnit.SECONDS));
+                assertTrue(process.waitFor(SECONDS + 260, TimeUnit.SECONDS));
             } finally {
                 process.destroyForcibly();
             }
