@@ -8,8 +8,6 @@ import io.takhin.cli.record.data.Window;
 import io.takhin.cli.record.format.Part.Quantity;
 import io.takhin.cli.record.json.JsonCursor;
 import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,6 @@ public final class FormatReader implements RecordReader {
 
     private static final int HEADERS_MAX = 100_000;
     private static final int LENGTH_MAX = 1 << 30;
-    private static final long LENGTH_UNKNOWN = Long.MIN_VALUE;
 
     /** Ends {@link #read} so that it can be retried with more input; never leaves this class. */
     private static final class MoreNeededException extends RuntimeException {
@@ -38,10 +35,7 @@ public final class FormatReader implements RecordReader {
     private final NumberReader numbers = new NumberReader();
     private final JsonCursor json = new JsonCursor();
     private final MutableRecord header = new MutableRecord();
-
-    /** The lengths read so far of the current record, -1 for null, and its number of headers. */
-    private final Map<Quantity, Long> lengths = new EnumMap<>(Quantity.class);
-
+    private final Lengths lengths = new Lengths();
     private final boolean lines;
 
     /** Reads a format for which {@link Format#problemForReading} is empty. */
@@ -109,13 +103,7 @@ public final class FormatReader implements RecordReader {
                 case Part.Literal(var bytes) -> literal(window, bytes, at, last);
                 case Part.Numeral(var quantity, var form) -> number(window, quantity, form, at, record);
                 case Part.Bytes(var content, var encoding) ->
-                    bytes(
-                            window,
-                            FormatWriter.slice(record, content),
-                            encoding,
-                            length(Format.length(content)),
-                            next,
-                            at);
+                    bytes(window, FormatWriter.slice(record, content), encoding, lengths.of(content), next, at);
                 case Part.Headers(var each) ->
                     each.isPresent() ? headers(window, each.get(), at, record) : headers(window, next, at, record);
             };
@@ -150,15 +138,12 @@ public final class FormatReader implements RecordReader {
             case PARTITION -> record.partition((int) ranged(number, 0, Integer.MAX_VALUE, "a partition", at));
             case OFFSET -> record.offset(number);
             case TIMESTAMP -> record.timestampMs(number);
-            case TOPIC_LENGTH, KEY_LENGTH, VALUE_LENGTH ->
-                lengths.put(quantity, ranged(number, -1, LENGTH_MAX, "a length", at));
-            case HEADER_COUNT -> lengths.put(quantity, ranged(number, 0, HEADERS_MAX, "a number of headers", at));
+            case TOPIC_LENGTH -> lengths.topic(ranged(number, -1, LENGTH_MAX, "a length", at));
+            case KEY_LENGTH -> lengths.key(ranged(number, -1, LENGTH_MAX, "a length", at));
+            case VALUE_LENGTH -> lengths.value(ranged(number, -1, LENGTH_MAX, "a length", at));
+            case HEADER_COUNT -> lengths.headers(ranged(number, 0, HEADERS_MAX, "a number of headers", at));
         }
         return end;
-    }
-
-    private long length(Quantity quantity) {
-        return lengths.getOrDefault(quantity, LENGTH_UNKNOWN);
     }
 
     private static long ranged(long number, long min, long max, String what, int at) {
@@ -177,7 +162,7 @@ public final class FormatReader implements RecordReader {
             into.setNull();
             return at;
         }
-        int end = length == LENGTH_UNKNOWN
+        int end = length == Lengths.UNKNOWN
                 ? end(window, delimiter, at)
                 : end(window, FieldBytes.sizeInInput(encoding, length), at);
         FieldBytes.read(window, encoding, at, end, into);
@@ -253,26 +238,29 @@ public final class FormatReader implements RecordReader {
     private int headers(Window window, Format each, int start, MutableRecord record) {
         int at = start;
         var these = each.parts().toArray(Part[]::new);
-        long count = length(Quantity.HEADER_COUNT);
-        long keyLength = length(Quantity.KEY_LENGTH);
-        long valueLength = length(Quantity.VALUE_LENGTH);
+        long count = lengths.headers();
+        long keyLength = lengths.of(Part.Content.KEY);
+        long valueLength = lengths.of(Part.Content.VALUE);
         for (long i = 0; i < count; i++) {
-            lengths.remove(Quantity.KEY_LENGTH);
-            lengths.remove(Quantity.VALUE_LENGTH);
+            lengths.clearPair();
             header.clear();
             at = read(window, these, false, at, header);
             int index = record.addHeader();
             record.headerName(index).set(header.key());
             record.headerValue(index).set(header.value());
         }
-        lengths.put(Quantity.KEY_LENGTH, keyLength);
-        lengths.put(Quantity.VALUE_LENGTH, valueLength);
+        lengths.key(keyLength);
+        lengths.value(valueLength);
         return at;
     }
 
     private int headers(Window window, byte @Nullable [] delimiter, int start, MutableRecord record) {
         int end = end(window, delimiter, start);
-        FieldBytes.readHeaders(window, start, end, record);
+        FieldBytes.readHeaders(window, start, end, (name, equals, valueEnd) -> {
+            int index = record.addHeader();
+            record.headerName(index).set(window.bytes(), name, equals - name);
+            record.headerValue(index).set(window.bytes(), equals + 1, valueEnd - equals - 1);
+        });
         return end;
     }
 }
