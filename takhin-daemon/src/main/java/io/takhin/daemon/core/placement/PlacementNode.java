@@ -30,4 +30,9 @@ public record PlacementNode(NodeAddress address, String rack, State state, long 
     public int id() {
         return address.id();
     }
+
+    /** The node as it will be when it has started. */
+    PlacementNode started() {
+        return state == State.STARTING ? new PlacementNode(address, rack, State.USABLE, freeBytes) : this;
+    }
 }

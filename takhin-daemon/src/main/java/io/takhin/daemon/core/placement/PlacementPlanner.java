@@ -302,7 +302,8 @@ public final class PlacementPlanner {
             groups.addAll(added);
             added.forEach(group -> moves.add(addition(group)));
         }
-        moves.addAll(new Placer(nodes.values(), groups, number -> bytes[number])
+        var started = nodes.values().stream().map(PlacementNode::started).toList();
+        moves.addAll(new Placer(started, groups, number -> bytes[number])
                 .plan(group -> Optional.of(scope(balances()))
                         .filter(_ ->
                                 group.group() >= states.size() || state(group).hasLeader())));

@@ -48,6 +48,17 @@ class PlacementPlannerTest {
     }
 
     @Test
+    void showsTheMovesToANodeThatIsStillStarting() {
+        grown(4);
+
+        var planner = planner(with(nodes(4), 4, State.STARTING), GIB);
+
+        assertEquals(List.of(), planner.nextMoves());
+        assertFalse(planner.laterMoves().isEmpty());
+        assertEquals(planner(nodes(4), GIB).laterMoves(), planner.laterMoves());
+    }
+
+    @Test
     void aNodeCopiesOneGroupAtATimeAndTheClusterTwo() {
         grown(12);
 
