@@ -28,6 +28,8 @@ public record RemoveServerCommand(Clients clients) implements Command {
                 .details("Prints voters, live voters, quorum and fault tolerance before and after. Refuses (exit 5) if"
                         + " the remaining live voters would be no quorum; --yes does not override that. Leadership"
                         + " that the node holds is transferred first.")
+                .details("The tolerance is that of the voters. With more than three, a partition can lose fewer nodes:"
+                        + " \"takhin health\" shows how many.")
                 .details("The node stops and refuses to start with its old data: run \"takhin server reset\" on its"
                         + " directory before you add it again.")
                 .arguments(ID)

@@ -38,7 +38,6 @@ import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
-import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.PeerLink;
 import io.takhin.daemon.port.ProducerIdBlock;
 import io.takhin.daemon.port.Subscription;
@@ -72,7 +71,6 @@ import java.util.function.Supplier;
  */
 public final class RaftBackend implements Backend {
 
-    private final RaftOptions options;
     private final RaftPorts ports;
     private final RaftEvents events;
     private final NodeThreads threads;
@@ -108,7 +106,6 @@ public final class RaftBackend implements Backend {
             PeerRegistry registry,
             PeerPort port)
             throws IOException {
-        this.options = options;
         this.ports = ports;
         this.events = events;
         this.threads = threads;
@@ -126,7 +123,7 @@ public final class RaftBackend implements Backend {
                 new StartupCatchUp(groups, closed::get, () -> threads.work().execute(groups::endReplay));
         this.admin = new RaftAdmin(options, ports, ids, groups, registry, peers, threads.work());
         var placement = new TopicPlacement(groups, admin.locations(), ports.version());
-        this.changes = new TopicChanges(options, ports, groups, placement, admin::groupsFor);
+        this.changes = new TopicChanges(options, ports, groups, placement, admin::groupsFor, admin::capacityRefusal);
         var partitions = new PartitionLookup(groups, catchUp);
         this.elsewhere = new RemotePartitions(admin.locations(), ids, peers);
         this.requests = new PartitionRequests(partitions, elsewhere, threads, ports);
@@ -183,27 +180,17 @@ public final class RaftBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<TopicState>> createTopic(NewTopic topic, ChangeOptions how) {
-        int partitions = topic.partitions() == NewTopic.DEFAULT ? options.partitions() : topic.partitions();
-        int replicas =
-                topic.replicationFactor() == NewTopic.DEFAULT ? options.replicationFactor() : topic.replicationFactor();
-        return open(() -> grow(partitions, replicas, () -> changes.create(topic, how)));
+        return open(() -> changes.create(topic, how));
     }
 
     @Override
     public CompletableFuture<Outcome<TopicState>> addPartitions(String topic, NewPartitions wanted, ChangeOptions how) {
-        var known = metadata().topic(topic);
-        int more = wanted.total() - known.map(TopicState::partitionCount).orElse(0);
-        int replicas = known.map(TopicState::replicationFactor).orElse(options.replicationFactor());
-        return open(() -> grow(more, replicas, () -> changes.addPartitions(topic, wanted, how)));
+        return open(() -> changes.addPartitions(topic, wanted, how));
     }
 
     @Override
     public CompletableFuture<Outcome<TopicState>> alterConfigs(String topic, ConfigChange change, ChangeOptions how) {
-        // Every node has the configs of all topics.
-        int memory = PartitionCapacity.partitionsFor(change.set());
-        return open(() -> memory == 0
-                ? changes.alter(topic, change, how)
-                : grow(memory, Integer.MAX_VALUE, () -> changes.alter(topic, change, how)));
+        return open(() -> changes.alter(topic, change, how));
     }
 
     @Override
@@ -378,16 +365,6 @@ public final class RaftBackend implements Backend {
             new BackendShutdown(groups, peers, node, threads, ports).run();
             open.close();
         }
-    }
-
-    /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
-    private <T> CompletableFuture<Outcome<T>> grow(
-            int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
-        return ports.space()
-                .refusal()
-                .or(() -> admin.capacityRefusal(partitions, replicas))
-                .map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
-                .orElseGet(request);
     }
 
     private <T> CompletableFuture<Outcome<T>> open(Supplier<CompletableFuture<Outcome<T>>> request) {

@@ -35,6 +35,11 @@ public final class ProducerLimit {
         limit.count(this::usedBytes, () -> 1);
     }
 
+    /** Allows any number of producers. */
+    public static ProducerLimit none() {
+        return new ProducerLimit(new StateLimit("producer-state", Long.MAX_VALUE));
+    }
+
     /** Adds a source of the number of producers; one counts in each partition that it has written to. */
     public void add(LongSupplier count) {
         counts.add(count);

@@ -6,7 +6,6 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.memory.ProducerLimit;
-import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -85,24 +84,15 @@ public final class KafkaLogStore implements LogStore {
 
     /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
     public KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit producers) {
-        this(options, rules, producers, Time.SYSTEM);
+        this(options, rules, producers, Time.SYSTEM, KafkaPartitionLog::new);
     }
 
     /** Creates a store with the given clock and any number of producers. */
     public KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
-        this(options, rules, time, KafkaPartitionLog::new);
+        this(options, rules, ProducerLimit.none(), time, KafkaPartitionLog::new);
     }
 
-    /** Creates a store with any number of producers, whose logs {@code factory} creates. */
-    KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, Time time, LogFactory factory) {
-        this(options, rules, new ProducerLimit(new StateLimit("producer-state", Long.MAX_VALUE)), time, factory);
-    }
-
-    KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit limit, Time time) {
-        this(options, rules, limit, time, KafkaPartitionLog::new);
-    }
-
-    private KafkaLogStore(
+    KafkaLogStore(
             StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit limit, Time time, LogFactory factory) {
         this.options = options;
         this.rules = rules;

@@ -5,6 +5,7 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.Producers;
+import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -82,6 +83,7 @@ public final class KafkaReplicaStore implements ReplicaStore {
                         options.decompressedBytesMax(),
                         options.scrubBytesPerSecond()),
                 rules,
+                ProducerLimit.none(),
                 time,
                 (id, opened, appender, checkpoints) -> new KafkaReplicaLog(
                         id, opened, appender, checkpoints, validator, () -> requestedConfig(id.topicId())));

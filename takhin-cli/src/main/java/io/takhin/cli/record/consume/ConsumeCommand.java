@@ -75,7 +75,7 @@ public record ConsumeCommand(Clients clients) implements Command {
     private static final Option<Isolation> ISOLATION = Option.choice(
             "--isolation",
             "LEVEL",
-            "committed: omit records of open and aborted transactions; or uncommitted (default:" + " committed)",
+            "committed: omit records of open and aborted transactions; or uncommitted (default: committed)",
             Isolation.COMMITTED);
     private static final Option<Optional<String>> GROUP = Option.value(
                     "-g, --group",

@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
@@ -23,11 +24,13 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
+import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
+import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.ProducerIdBlock;
 import io.takhin.daemon.port.SaltSecret;
 import io.takhin.daemon.port.log.TopicConfigRules;
@@ -42,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Metadata changes, submitted on any node. Checks that depend on the node (configs, number of replicas) are made here
@@ -56,7 +60,16 @@ public final class TopicChanges {
     private final TopicConfigRules rules;
     private final Clock clock;
     private final IntFunction<Outcome<List<DataGroupPlacement>>> groupsFor;
+    private final FreeSpaceGuard space;
+    private final Capacity capacity;
     private final IdSource ids = new IdSource();
+
+    /** The number of partitions that the nodes can host. */
+    @FunctionalInterface
+    public interface Capacity {
+        /** The rejection if some node can't host its share of new partitions; empty if all can. */
+        Optional<Rejection> refusal(int partitions, int replicas);
+    }
 
     /**
      * Changes the metadata of a node's cluster.
@@ -68,8 +81,11 @@ public final class TopicChanges {
             RaftPorts ports,
             RaftGroups groups,
             TopicPlacement placement,
-            IntFunction<Outcome<List<DataGroupPlacement>>> groupsFor) {
+            IntFunction<Outcome<List<DataGroupPlacement>>> groupsFor,
+            Capacity capacity) {
         this.groupsFor = groupsFor;
+        this.capacity = capacity;
+        this.space = ports.space();
         this.options = options;
         this.groups = groups;
         this.placement = placement;
@@ -96,9 +112,24 @@ public final class TopicChanges {
         var id = ids.draw();
         var command = new MetadataCommand.CreateTopic(
                 id, topic.name(), partitions, wanted, topic.configs(), clock.millis(), topic.assignment());
-        return withGroups(wanted, how)
-                .thenCompose(whenDone(_ -> run(
-                        _ -> Outcome.done(command), after -> after.topic(id), how, (reply, _) -> created(id, reply))));
+        return grow(
+                partitions,
+                wanted,
+                () -> withGroups(wanted, how)
+                        .thenCompose(whenDone(_ -> run(
+                                _ -> Outcome.done(command),
+                                after -> after.topic(id),
+                                how,
+                                (reply, _) -> created(id, reply)))));
+    }
+
+    /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
+    private <T> CompletableFuture<Outcome<T>> grow(
+            int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
+        return space.refusal()
+                .or(() -> capacity.refusal(partitions, replicas))
+                .map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
+                .orElseGet(request);
     }
 
     /** Completes when there are data groups with a number of replicas, unless every voter has all. */
@@ -129,15 +160,29 @@ public final class TopicChanges {
     }
 
     public CompletableFuture<Outcome<TopicState>> addPartitions(String name, NewPartitions wanted, ChangeOptions how) {
-        return run(
-                image -> image.existing(name)
-                        .map(topic ->
-                                new MetadataCommand.AddPartitions(topic.id(), wanted.total(), wanted.assignment())),
-                after -> after.topic(name),
-                how);
+        var known = image().topic(name);
+        int more = wanted.total() - known.map(TopicState::partitionCount).orElse(0);
+        int replicas = known.map(TopicState::replicationFactor).orElse(options.replicationFactor());
+        return grow(
+                more,
+                replicas,
+                () -> run(
+                        image -> image.existing(name)
+                                .map(topic -> new MetadataCommand.AddPartitions(
+                                        topic.id(), wanted.total(), wanted.assignment())),
+                        after -> after.topic(name),
+                        how));
     }
 
     public CompletableFuture<Outcome<TopicState>> alter(String name, ConfigChange change, ChangeOptions how) {
+        int memory = PartitionCapacity.partitionsFor(change.set());
+        // Every node has the configs of all topics.
+        return memory == 0
+                ? configure(name, change, how)
+                : grow(memory, Integer.MAX_VALUE, () -> configure(name, change, how));
+    }
+
+    private CompletableFuture<Outcome<TopicState>> configure(String name, ConfigChange change, ChangeOptions how) {
         return run(
                 image -> image.existing(name).flatMap(topic -> {
                     Map<String, String> configs = new TreeMap<>(topic.configs());

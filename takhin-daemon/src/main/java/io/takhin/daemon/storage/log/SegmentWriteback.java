@@ -23,8 +23,8 @@ public final class SegmentWriteback {
     private static final int CHUNK_BYTES = 1 << 20;
 
     /**
-     * Less is written after a while. Partitions that grow slowly at the same rate would otherwise all write a chunk at
-     * the same moment, and the syncs of the Raft log would wait behind them.
+     * Minimum size of a write after {@link #SMALL_CHUNK_AFTER_NS}. Partitions that grow slowly at the same rate would
+     * otherwise all write a full chunk at the same moment, and delay the syncs of the Raft log.
      */
     private static final int SMALL_CHUNK_BYTES = 64 << 10;
 
