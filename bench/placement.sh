@@ -107,14 +107,15 @@ start_numbers() {
   exec {from_numbers}<&"${NUMBERS[0]}"
   to_numbers=${NUMBERS[1]}
 }
+load_failed() { die "the load generator failed: $(tail -n 1 "$bench_dir/load.log")"; }
 longest_wait() {
   echo >&"$to_numbers"
-  read -rt 10 -u "$from_numbers" waited
+  read -rt 10 -u "$from_numbers" waited || load_failed
 }
 end_numbers() {
   local sent wrong
   exec {to_numbers}>&-
-  read -rt 600 -u "$from_numbers" sent wrong
+  read -rt 600 -u "$from_numbers" sent wrong || load_failed
   row "$1: records lost, doubled or out of order" "$wrong of $sent" 0
 }
 
@@ -156,8 +157,8 @@ growth() {
 
 small() {
   local id memory_bytes=150000000
-  # The smallest heap of a package, 128 MiB, is too large for this.
-  export TAKHIN_JAVA_OPTS='-Xms32m -Xmx48m -XX:+UseSerialGC -XX:TieredStopAtLevel=1'
+  # The smallest heap of a package, 128 MiB, is too large for this. At a fixed address, the nodes share 23 MB more of the AOT cache.
+  export TAKHIN_JAVA_OPTS='-Xms32m -Xmx48m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0'
   start_three
   for id in {4..10}; do
     start_node "$id"
@@ -166,6 +167,9 @@ small() {
   await 'the distribution' is_balanced
   start_numbers numbers $((speed * 100))
   sleep "$seconds"
+  longest_wait
+  row 'ten nodes in 150 MB each: longest wait' "$waited ms" ''
+  row 'ten nodes in 150 MB each: most memory without page cache' "$(awk '$1 == "rss" && $2 > most { most = $2 } END { print int(most / 1e6) }' "$cgroups"/memory/takhin-bench-*/memory.stat) MB" ''
   end_numbers 'ten nodes in 150 MB each'
   row 'ten nodes in 150 MB each: nodes that run' "$("$takhin" health -o json | jq .alive)" 10
   unset TAKHIN_JAVA_OPTS
