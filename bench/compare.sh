@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compares three nodes of takhin with three of Apache Kafka on this machine, with Kafka's load tools, alternately: K T K T ...
-#   compare.sh [-r RUNS] [-m MIB] [-w MIB] [-p PARTITIONS] [CASE...]    default: 3 runs of 300 MiB after a warm-up, 6 partitions, all cases
+#   compare.sh [-r RUNS] [-m MIB] [-w MIB] [-p PARTITIONS] [-b TAKHIN] [CASE...]    default: 3 runs of 300 MiB after a warm-up, 6 partitions, all cases
+#   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
 # Cases: large-1k large-100    acks=all, batches of 64 KiB, records of 1 KiB and 100 B
 #        default-1k default-100  the same with the producer's default settings
 #        synced-1k             large-1k, but Kafka also flushes each batch (flush.messages=1)
@@ -19,13 +20,14 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
-runs=3 mib=300 warm='' partitions=6
-while getopts r:m:w:p: option; do
+runs=3 mib=300 warm='' partitions=6 before=''
+while getopts r:m:w:p:b: option; do
   case $option in
     r) runs=$OPTARG ;;
     m) mib=$OPTARG ;;
     w) warm=$OPTARG ;;
     p) partitions=$OPTARG ;;
+    b) before=$OPTARG ;;
     *) exit 2 ;;
   esac
 done
@@ -45,7 +47,13 @@ create() {
 }
 
 start_both() {
-  start_kafka 28000
+  if [[ $before ]]; then
+    takhin=$before start_takhin 28000
+    kafka_pids=("${takhin_pids[@]}") kafka_bootstrap=$takhin_bootstrap
+    "$before" wait ready --timeout 180s >/dev/null || die "$before did not become ready"
+  else
+    start_kafka 28000
+  fi
   start_takhin 27000
   "$takhin" wait ready --timeout 180s >/dev/null || { tail -n 5 "$bench_dir"/log? >&2; die "takhin did not become ready"; }
   local deadline=$((SECONDS + 120))
@@ -98,6 +106,8 @@ measure() {
   esac
 }
 
+other=kafka
+[[ ! $before ]] || other=before
 for case in "${cases[@]}"; do
   if [[ $case == spread || $case == clients || $case == tls ]]; then
     "$bench_root/bench/$case.sh" -r "$runs" -m "$mib"
@@ -114,7 +124,7 @@ for case in "${cases[@]}"; do
   for ((run = 0; run <= runs; run++)); do
     for side in kafka takhin; do
       measure $side "$case" $run >"$bench_dir/$side"
-      ((run == 0)) || printf '%-12s %-6s %s\n' "" $side "$(<"$bench_dir/$side")"
+      ((run == 0)) || printf '%-12s %-6s %s\n' "" "${side/kafka/$other}" "$(<"$bench_dir/$side")"
     done
     ((run == 0)) || paste -d ' ' "$bench_dir/takhin" "$bench_dir/kafka" |
       awk '{for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / $(i + NF / 2), i < NF / 2 ? " " : "\n"}' >>"$bench_dir/ratios-$case"

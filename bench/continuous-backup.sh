@@ -29,11 +29,12 @@ start() { # PORT URL
   "$takhin" topic create load --partitions 6 -c segment.bytes=$((64 << 20)) -c retention.bytes=$((64 << 20)) >/dev/null
 }
 
-# The processor time of the backup threads of all nodes, in ms.
+# The processor time of each node's backup threads, in ms: a line for each node.
 backup_ms() {
   local pid
-  for pid in "${takhin_pids[@]}"; do cat /proc/"$pid"/task/*/stat 2>/dev/null || true; done |
-    awk '/\(takhin-backup/{sub(/.*\) /, ""); ms += ($12 + $13) * 10} END{print ms + 0}'
+  for pid in "${takhin_pids[@]}"; do
+    { cat /proc/"$pid"/task/*/stat 2>/dev/null || true; } | awk '/\(takhin-backup/{sub(/.*\) /, ""); ms += ($12 + $13) * 10} END{print ms + 0}'
+  done
 }
 
 start "$port" ''
@@ -53,5 +54,6 @@ until read -ru 3 -t 10 line; do
 done
 echo "$line"
 cat <&3
-awk -v ms=$(($(backup_ms) - before)) -v seconds=$((rounds * 30)) 'BEGIN { printf "backup threads, %% of a core: %.1f\n", ms / seconds / 10 }'
+paste <(echo "$before") <(backup_ms) |
+  awk -v seconds=$((rounds * 30)) '{ printf "backup threads of node %d, %% of a core: %.1f\n", NR, ($2 - $1) / seconds / 10 }'
 "$takhin" backup status
