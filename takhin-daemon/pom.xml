@@ -207,6 +207,9 @@
           <forkCount>2</forkCount>
           <!-- The longest tests are in the package resilience. If they came last, one process would wait for the other. -->
           <runOrder>reversealphabetical</runOrder>
+          <excludes>
+            <exclude>**/HostileUsersIT.java</exclude>
+          </excludes>
         </configuration>
       </plugin>
       <plugin>
@@ -394,6 +397,37 @@
     </plugins>
   </build>
   <profiles>
+    <!-- HostileUsersIT uses all processors and limits how long a producer waits, so no other test may run beside it. With it.test, the usual execution runs it. -->
+    <profile>
+      <id>alone</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>alone</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <forkCount>1</forkCount>
+                  <includes>
+                    <include>**/HostileUsersIT.java</include>
+                  </includes>
+                  <excludes combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Every release of Kafka's Java client, for -Dtakhin.compatibility=full. -->
     <profile>
       <id>compatibility</id>
