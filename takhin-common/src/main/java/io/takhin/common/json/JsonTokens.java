@@ -1,5 +1,6 @@
 package io.takhin.common.json;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,9 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Replaces only Jackson's parser, whose base class depends on BigDecimal: initializing that takes 24 ms, a quarter
  * of a client's start. A test compares the results of both.
  */
-final class JsonTokens {
+final class JsonTokens implements JsonScanner.Text {
 
-    static final int DEPTH_MAX = 64;
+    static final int DEPTH_MAX = JsonScanner.DEPTH_MAX;
+
+    /** Longer numbers only cost time. */
+    private static final int NUMBER_LENGTH_MAX = 1000;
 
     /** Types of tokens; {@code word} is used in messages. */
     enum Token {
@@ -43,7 +47,8 @@ final class JsonTokens {
         }
     }
 
-    private final JsonScanner scanner;
+    private final byte[] json;
+    private final JsonScanner scanner = new JsonScanner();
 
     /** State of the container around the next token: an object's names so far, null for a list. */
     private final List<@Nullable Set<String>> around = new ArrayList<>();
@@ -56,7 +61,8 @@ final class JsonTokens {
     private String content = "";
 
     JsonTokens(byte[] json) {
-        this.scanner = new JsonScanner(json);
+        this.json = json;
+        scanner.reset(json, 0, json.length);
     }
 
     /** The token of the last call of {@link #next}. */
@@ -71,8 +77,17 @@ final class JsonTokens {
 
     /** Advances to the next token: {@link Token#END} after the single value of the text. */
     Token next() {
-        current = advance();
+        try {
+            current = advance();
+        } catch (JsonScanner.InvalidException e) {
+            throw new JsonFormatException("$", "invalid JSON: " + e.getMessage() + " at byte " + e.position(), e);
+        }
         return current;
+    }
+
+    @Override
+    public void set(byte[] array, int offset, int length) {
+        content = new String(array, offset, length, StandardCharsets.UTF_8);
     }
 
     /** Skips from the start of an object or list to its end; other tokens are not skipped. */
@@ -86,13 +101,11 @@ final class JsonTokens {
     }
 
     private Token advance() {
-        scanner.skipSpace();
         if (around.isEmpty()) {
             return outermost();
         }
         if (current == Token.NAME) {
             scanner.expect(':');
-            scanner.skipSpace();
             return value();
         }
         var names = around.getLast();
@@ -100,7 +113,8 @@ final class JsonTokens {
     }
 
     private Token outermost() {
-        if (!scanner.atEnd()) {
+        scanner.skipBlanks();
+        if (scanner.at() < json.length) {
             if (started) {
                 throw new JsonFormatException("$", "unexpected text after the value");
             }
@@ -123,10 +137,9 @@ final class JsonTokens {
             return leave(Token.OBJECT_END);
         }
         separate();
-        scanner.expect('"');
-        content = scanner.text();
+        scanner.string(this);
         if (!names.add(content)) {
-            throw scanner.wrong("member \"" + content + "\" twice");
+            throw new JsonScanner.InvalidException(scanner.at(), "member \"" + content + "\" twice");
         }
         return Token.NAME;
     }
@@ -134,43 +147,43 @@ final class JsonTokens {
     private void separate() {
         if (filled) {
             scanner.expect(',');
-            scanner.skipSpace();
         }
         filled = true;
     }
 
     private Token value() {
-        int first = scanner.first();
-        if (first == '"') {
-            scanner.expect('"');
-            content = scanner.text();
-            return Token.TEXT;
+        return switch (scanner.peek()) {
+            case '"' -> {
+                scanner.string(this);
+                yield Token.TEXT;
+            }
+            case '{' -> enter(Token.OBJECT, new HashSet<>());
+            case '[' -> enter(Token.LIST, null);
+            case 't' -> word(Token.TRUE);
+            case 'f' -> word(Token.FALSE);
+            case 'n' -> word(Token.NULL);
+            default -> number();
+        };
+    }
+
+    private Token word(Token token) {
+        scanner.word(token.word());
+        return token;
+    }
+
+    private Token number() {
+        int start = scanner.at();
+        boolean whole = scanner.skipNumber();
+        if (scanner.at() - start > NUMBER_LENGTH_MAX) {
+            throw new JsonScanner.InvalidException(start, "a number longer than " + NUMBER_LENGTH_MAX + " digits");
         }
-        if (first == '{') {
-            return enter(Token.OBJECT, new HashSet<>());
-        }
-        if (first == '[') {
-            return enter(Token.LIST, null);
-        }
-        if (first == '-' || (first >= '0' && first <= '9')) {
-            content = scanner.number();
-            return scanner.lastNumberIsWhole() ? Token.INTEGER : Token.FRACTION;
-        }
-        if (first == 't') {
-            scanner.literal("true");
-            return Token.TRUE;
-        }
-        if (first == 'f') {
-            scanner.literal("false");
-            return Token.FALSE;
-        }
-        scanner.literal("null");
-        return Token.NULL;
+        set(json, start, scanner.at() - start);
+        return whole ? Token.INTEGER : Token.FRACTION;
     }
 
     private Token enter(Token token, @Nullable Set<String> names) {
         if (around.size() == DEPTH_MAX) {
-            throw scanner.wrong("nested deeper than " + DEPTH_MAX);
+            throw new JsonScanner.InvalidException(scanner.at(), "nested deeper than " + DEPTH_MAX);
         }
         scanner.expect(token.word().charAt(0));
         around.add(names);

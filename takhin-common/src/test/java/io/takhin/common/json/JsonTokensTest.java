@@ -107,7 +107,7 @@ class JsonTokensTest {
         });
 
         // Then
-        assertEquals("$: invalid JSON: no value at byte 4", wrong.getMessage());
+        assertEquals("$: invalid JSON: expected a JSON value at byte 4", wrong.getMessage());
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.data.Slice;
-import io.takhin.cli.record.json.JsonText;
 import java.util.HexFormat;
 
 /**
@@ -48,7 +47,7 @@ final class TerminalWriter implements RecordWriter {
         if (slice.isNull()) {
             return "null";
         }
-        if (JsonText.isUtf8(slice)) {
+        if (slice.isUtf8()) {
             return TerminalText.escaped(slice.text());
         }
         int shown = Math.min(HEX_BYTES_MAX, slice.size());

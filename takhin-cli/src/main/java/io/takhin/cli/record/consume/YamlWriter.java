@@ -7,7 +7,6 @@ import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.data.Slice;
-import io.takhin.cli.record.json.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +34,7 @@ final class YamlWriter implements RecordWriter {
             for (int i = 0; i < record.headerCount(); i++) {
                 generator.writeStartArray();
                 var headerName = record.headerName(i);
-                if (JsonText.isUtf8(headerName)) {
+                if (headerName.isUtf8()) {
                     generator.writeString(headerName.text());
                 } else {
                     write(generator, headerName);
@@ -63,7 +62,7 @@ final class YamlWriter implements RecordWriter {
             return;
         }
         generator.writeStartObject();
-        if (JsonText.isUtf8(slice)) {
+        if (slice.isUtf8()) {
             generator.writeStringField("utf8", slice.text());
         } else {
             generator.writeStringField("b64", Base64.getEncoder().encodeToString(slice.copy()));

@@ -1,9 +1,11 @@
 package io.takhin.cli.record.data;
 
+import io.takhin.common.json.JsonScanner;
+import io.takhin.common.json.Utf8;
 import java.nio.charset.StandardCharsets;
 
 /** A section of an array, or null, which differs from an empty section. Reused between records. */
-public final class Slice {
+public final class Slice implements JsonScanner.Text {
 
     private static final byte[] NONE = {};
 
@@ -11,7 +13,7 @@ public final class Slice {
     private int offset;
     private int length = -1;
 
-    /** Sets the section. */
+    @Override
     public void set(byte[] newArray, int newOffset, int newLength) {
         array = newArray;
         offset = newOffset;
@@ -60,6 +62,11 @@ public final class Slice {
         var copy = new byte[size()];
         System.arraycopy(array, offset, copy, 0, copy.length);
         return copy;
+    }
+
+    /** Whether {@link #text} loses nothing. */
+    public boolean isUtf8() {
+        return Utf8.isValid(array, offset, size());
     }
 
     /** The bytes as UTF-8. */

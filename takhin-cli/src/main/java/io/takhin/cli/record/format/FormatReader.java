@@ -6,7 +6,7 @@ import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Window;
 import io.takhin.cli.record.format.Part.Quantity;
-import io.takhin.cli.record.json.JsonCursor;
+import io.takhin.common.json.JsonScanner;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class FormatReader implements RecordReader {
     private final Part[] parts;
     private final Optional<byte[]> terminator;
     private final NumberReader numbers = new NumberReader();
-    private final JsonCursor json = new JsonCursor();
+    private final JsonScanner json = new JsonScanner();
     private final MutableRecord header = new MutableRecord();
     private final Lengths lengths = new Lengths();
     private final boolean lines;
@@ -227,7 +227,10 @@ public final class FormatReader implements RecordReader {
                 into.set(window.bytes(), start, json.at() - start);
             }
             return json.at();
-        } catch (JsonCursor.CutOffException e) {
+        } catch (JsonScanner.InvalidException e) {
+            if (!e.isCutOff()) {
+                throw new BadRecordException(e.position(), e.getMessage());
+            }
             if (!window.ended()) {
                 throw new MoreNeededException();
             }

@@ -117,7 +117,7 @@ public final class FormatWriter implements RecordWriter {
             case JSON -> {
                 if (slice.isNull()) {
                     out.put(NULL);
-                } else if (JsonText.isUtf8(slice)) {
+                } else if (slice.isUtf8()) {
                     JsonText.writeString(slice, out);
                 } else {
                     var replaced = new Slice();

@@ -12,28 +12,6 @@ public final class JsonText {
 
     private JsonText() {}
 
-    /**
-     * Whether the bytes are valid UTF-8 that survives a round trip: no overlong forms, surrogates or truncated
-     * sequences.
-     */
-    public static boolean isUtf8(Slice slice) {
-        var bytes = slice.array();
-        int i = slice.offset();
-        int end = i + slice.size();
-        while (i < end) {
-            if (bytes[i] >= 0) {
-                i++;
-            } else {
-                int length = sequence(bytes, i, end);
-                if (length == 0) {
-                    return false;
-                }
-                i += length;
-            }
-        }
-        return true;
-    }
-
     /** Writes UTF-8 as a quoted JSON string. */
     public static void writeString(Slice slice, ByteSink out) {
         var bytes = slice.array();
@@ -71,28 +49,5 @@ public final class JsonText {
             }
         }
         return at;
-    }
-
-    /** The length of the 2 to 4 byte sequence at this index, 0 if it is invalid (Unicode, table 3-7). */
-    private static int sequence(byte[] bytes, int at, int end) {
-        int first = bytes[at] & 0xff;
-        int length = first >= 0xc2 && first <= 0xdf
-                ? 2
-                : first >= 0xe0 && first <= 0xef ? 3 : first >= 0xf0 && first <= 0xf4 ? 4 : 0;
-        if (length == 0 || at + length > end) {
-            return 0;
-        }
-        int second = bytes[at + 1] & 0xff;
-        int min = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
-        int max = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
-        if (second < min || second > max) {
-            return 0;
-        }
-        for (int i = 2; i < length; i++) {
-            if ((bytes[at + i] & 0xc0) != 0x80) {
-                return 0;
-            }
-        }
-        return length;
     }
 }

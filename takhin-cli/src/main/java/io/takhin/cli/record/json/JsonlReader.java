@@ -5,6 +5,7 @@ import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Window;
+import io.takhin.common.json.JsonScanner;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ public final class JsonlReader implements RecordReader {
     private static final byte[] LINE_END = {'\n'};
     private static final int HEADERS_MAX = 100_000;
 
-    private final JsonCursor json = new JsonCursor();
+    private final JsonScanner json = new JsonScanner();
     private final Slice name = new Slice();
 
     @Override
@@ -36,8 +37,9 @@ public final class JsonlReader implements RecordReader {
         try {
             readRecord(record);
             json.skipBlanks();
-        } catch (JsonCursor.CutOffException e) {
-            throw new BadRecordException(lineEnd, "the line ends within the record");
+        } catch (JsonScanner.InvalidException e) {
+            throw new BadRecordException(
+                    e.position(), e.isCutOff() ? "the line ends within the record" : e.getMessage());
         }
         if (json.at() < lineEnd) {
             throw new BadRecordException(json.at(), "expected the end of the line");

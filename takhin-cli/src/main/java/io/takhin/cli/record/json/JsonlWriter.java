@@ -53,7 +53,7 @@ public final class JsonlWriter implements RecordWriter {
     }
 
     private static void writeName(Slice name, ByteSink out) {
-        if (JsonText.isUtf8(name)) {
+        if (name.isUtf8()) {
             JsonText.writeString(name, out);
         } else {
             writeBytes(name, out);
@@ -63,7 +63,7 @@ public final class JsonlWriter implements RecordWriter {
     private static void writeBytes(Slice slice, ByteSink out) {
         if (slice.isNull()) {
             out.put(NULL);
-        } else if (JsonText.isUtf8(slice)) {
+        } else if (slice.isUtf8()) {
             out.put(UTF8);
             JsonText.writeString(slice, out);
             out.put('}');
