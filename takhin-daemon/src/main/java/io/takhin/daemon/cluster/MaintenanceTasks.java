@@ -1,6 +1,6 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -29,7 +29,7 @@ final class MaintenanceTasks {
     private final RaftOptions options;
     private final RaftGroups groups;
     private final TopicPlacement placement;
-    private final RaftAdmin admin;
+    private final MemberTasks member;
     private final NodeThreads threads;
     private final Runnable hosting;
     private final FreeSpaceGuard space;
@@ -40,7 +40,7 @@ final class MaintenanceTasks {
             RaftOptions options,
             RaftGroups groups,
             TopicPlacement placement,
-            RaftAdmin admin,
+            MemberTasks member,
             NodeThreads threads,
             RaftPorts ports,
             Runnable hosting) {
@@ -48,7 +48,7 @@ final class MaintenanceTasks {
         this.options = options;
         this.groups = groups;
         this.placement = placement;
-        this.admin = admin;
+        this.member = member;
         this.threads = threads;
         this.space = ports.space();
         this.clock = ports.clock();
@@ -59,14 +59,7 @@ final class MaintenanceTasks {
         every(Duration.ofMillis(500), "check free space", space::check);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
         every(Duration.ofSeconds(1), "expire requests", groups::failExpired);
-        every(Duration.ofMillis(500), "poll members", () -> {
-            admin.pollMembers();
-            // That a member stops answering is not an event.
-            groups.signals().clusterChanged();
-        });
-        every(Duration.ofMillis(500), "raise the first feature level", admin::raiseFirstLevel);
-        every(Duration.ofSeconds(5), "format the cluster", admin.formatter()::formatAgain);
-        every(Duration.ofMillis(250), "continue membership change", admin::continueChange);
+        member.start(this::every);
         every(
                 Duration.ofMillis(500),
                 "adopt copied checkpoints",
@@ -75,10 +68,7 @@ final class MaintenanceTasks {
                 Duration.ofSeconds(2),
                 "recover replicas",
                 () -> each(groups.data().stream(), ReplicaMaintenance::recover));
-        every(Duration.ofMillis(250), "balance leaders", admin::balanceLeaders);
         every(Duration.ofMillis(500), "open and remove replicas", hosting);
-        every(Duration.ofMillis(500), "move data groups", admin::moveDataGroups);
-        every(Duration.ofMillis(500), "place data groups", admin::placeDataGroups);
         every(Duration.ofSeconds(1), "place topics", () -> onEachLed(placement::reconcile));
         every(
                 options.tuning().checkpointInterval(),

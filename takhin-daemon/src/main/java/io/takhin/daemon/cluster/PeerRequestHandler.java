@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.apply.PeerAdmission;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
@@ -42,13 +43,15 @@ final class PeerRequestHandler implements PeerMessageHandler {
      * The collaborators, which exist only after the node was opened.
      *
      * @param links answers calls between protocol handlers
-     * @param admin answers questions about the node and its replicas
+     * @param member answers questions about the node
+     * @param admin answers questions about its replicas
      * @param space refuses appends while the disk is too full
      * @param partitions answers nodes without a replica
      */
     record Parts(
             RaftGroups groups,
             RaftPeerLink links,
+            MemberTasks member,
             RaftAdmin admin,
             FreeSpaceGuard space,
             PartitionAnswers partitions) {}
@@ -114,12 +117,12 @@ final class PeerRequestHandler implements PeerMessageHandler {
             return connected.partitions.answer(new PartitionId(id, partition), asked);
         }
         if (question instanceof ReplicaQuery.Elected(var node)) {
-            connected.admin.monitor().ask(node);
+            connected.member.monitor().ask(node);
             return CompletableFuture.completedFuture(new byte[0]);
         }
         // The status never waits for other work: a node that does not report it counts as unreachable.
         return question instanceof ReplicaQuery.Hello
-                ? CompletableFuture.completedFuture(RecordJson.toBytes(connected.admin.status()))
+                ? CompletableFuture.completedFuture(RecordJson.toBytes(connected.member.status()))
                 : later(() -> answer(connected, group, question, json));
     }
 

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -85,6 +86,7 @@ public final class RaftBackend implements Backend {
     private final PartitionViews views;
     private final ClusterStatus status;
     private final IsolationDetector isolation;
+    private final MemberTasks member;
     private final RaftAdmin admin;
     private final MaintenanceTasks maintenance;
     private final RaftPeerLink links;
@@ -121,32 +123,40 @@ public final class RaftBackend implements Backend {
         this.links = new RaftPeerLink(groups.metadata(), peers, registry);
         this.catchUp =
                 new StartupCatchUp(groups, closed::get, () -> threads.work().execute(groups::endReplay));
-        this.admin = new RaftAdmin(options, ports, ids, groups, registry, peers, threads.work());
-        var placement = new TopicPlacement(groups, admin.locations(), ports.version());
-        this.changes = new TopicChanges(options, ports, groups, placement, admin::groupsFor, admin::capacityRefusal);
+        this.member = new MemberTasks(options, ports, ids, groups, registry, peers, threads.work());
+        this.admin = new RaftAdmin(options, ids, groups, peers, member, ports.clock());
+        var placement = new TopicPlacement(groups, member.locations(), ports.version());
+        this.changes = new TopicChanges(options, ports, groups, placement, member::groupsFor, member::capacityRefusal);
         var partitions = new PartitionLookup(groups, catchUp);
-        this.elsewhere = new RemotePartitions(admin.locations(), ids, peers);
+        this.elsewhere = new RemotePartitions(member.locations(), ids, peers);
         this.requests = new PartitionRequests(partitions, elsewhere, threads, ports);
-        this.views = new PartitionViews(partitions, admin.locations());
+        this.views = new PartitionViews(partitions, member.locations());
         this.status = new ClusterStatus(
-                options, ports.self(), groups, admin.monitor(), admin.locations(), catchUp, registry, admin::isForming);
+                options,
+                ports.self(),
+                groups,
+                member.monitor(),
+                member.locations(),
+                catchUp,
+                registry,
+                member::isForming);
         this.isolation = new IsolationDetector(groups);
-        var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, admin.locations());
-        admin.placed(hosting::placed);
-        this.maintenance = new MaintenanceTasks(options, groups, placement, admin, threads, ports, () -> {
+        var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, member.locations());
+        member.placed(hosting::placed);
+        this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, () -> {
             // Before that the node may know outdated placements.
             if (!catchUp.lagging().contains(groups.metadata().name())) {
                 hosting.run();
             }
         });
         var _ = groups.metadata().machine().subscribe(_ -> groups.signals().clusterChanged());
-        events.connect(new RaftEvents.Parts(groups, threads, peers, admin, this::close));
+        events.connect(new RaftEvents.Parts(groups, threads, peers, member, this::close));
     }
 
     /** Starts the Raft groups and the node's own tasks, in this order; the answers to other nodes are complete then. */
     void start(PeerRequestHandler handler, String listen) throws IOException {
         handler.connect(new PeerRequestHandler.Parts(
-                groups, links, admin, ports.space(), new PartitionAnswers(requests, views)));
+                groups, links, member, admin, ports.space(), new PartitionAnswers(requests, views)));
         registry.logs(groups::lastEntries, () -> !groups.replicas().offline().isEmpty());
         registry.featureLevel(() -> metadata().featureLevel());
         directories.check(node.opened());
@@ -164,6 +174,10 @@ public final class RaftBackend implements Backend {
 
     RaftEvents events() {
         return events;
+    }
+
+    MemberTasks member() {
+        return member;
     }
 
     RaftGroups raftGroups() {
@@ -349,7 +363,7 @@ public final class RaftBackend implements Backend {
     @Override
     public void handOver() {
         if (handedOver.compareAndSet(false, true)) {
-            admin.leave();
+            member.leave();
         }
     }
 
@@ -360,7 +374,7 @@ public final class RaftBackend implements Backend {
             threads.timer().shutdownNow();
             handOver();
             closed.set(true);
-            admin.close();
+            member.close();
             groups.data().forEach(group -> group.proposer().close());
             new BackendShutdown(groups, peers, node, threads, ports).run();
             open.close();

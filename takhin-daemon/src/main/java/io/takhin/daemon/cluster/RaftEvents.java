@@ -1,6 +1,6 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.NodeThreads;
@@ -41,7 +41,7 @@ final class RaftEvents implements RaftGroupEvents {
     private volatile @Nullable Parts parts;
 
     /** The parts of an open node that receive events. */
-    record Parts(RaftGroups groups, NodeThreads threads, Peers peers, RaftAdmin admin, Runnable close) {}
+    record Parts(RaftGroups groups, NodeThreads threads, Peers peers, MemberTasks member, Runnable close) {}
 
     RaftEvents(FaultHandler faults, RaftGroupIds ids) {
         this(faults, ids, AFTER_LEAVING);
@@ -70,10 +70,10 @@ final class RaftEvents implements RaftGroupEvents {
         var connected = parts;
         if (connected != null && group.equals(ids.metadata())) {
             // The metadata leader assigns the cluster id; the command changes nothing if there is one.
-            connected.threads.work().execute(() -> connected.admin.formatter().format(closing::get));
+            connected.threads.work().execute(() -> connected.member.formatter().format(closing::get));
         } else if (connected != null) {
             connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameLeader);
-            connected.threads.work().execute(connected.admin.locations()::announceLeadership);
+            connected.threads.work().execute(connected.member.locations()::announceLeadership);
         }
         if (connected != null) {
             connected.groups.signals().clusterChanged();
@@ -133,7 +133,7 @@ final class RaftEvents implements RaftGroupEvents {
 
     private void endUnlessRemoved(UUID group) {
         var connected = parts;
-        if (!closing.get() && (connected == null || !(connected.admin.wasRemoved() || isGivenUp(connected, group)))) {
+        if (!closing.get() && (connected == null || !(connected.member.wasRemoved() || isGivenUp(connected, group)))) {
             failed(group, "group " + ids.name(group) + " stopped by itself", new IllegalStateException("stopped"));
         }
     }

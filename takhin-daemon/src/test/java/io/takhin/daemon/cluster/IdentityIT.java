@@ -12,7 +12,6 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.net.NodeTls;
-import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
@@ -93,7 +92,7 @@ class IdentityIT {
     private static boolean hasAddress(RaftBackend node, int id, String address) {
         // Another node must lead the metadata group, as this one can't know how others reach it.
         if (cluster.node(id).raftGroups().metadata().leads()) {
-            ((RaftAdmin) cluster.node(id).admin()).leave();
+            cluster.node(id).member().leave();
         }
         return node.raftGroups()
                 .all()

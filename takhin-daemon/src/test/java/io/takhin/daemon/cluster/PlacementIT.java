@@ -18,7 +18,6 @@ import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.DataGroupRecovery;
@@ -349,12 +348,12 @@ class PlacementIT {
 
     /** The recovery of a node, with other connections to its peers. */
     private static DataGroupRecovery recovery(RaftBackend node, Peers peers) {
-        var admin = (RaftAdmin) node.admin();
+        var member = node.member();
         var groups = node.raftGroups();
         var metadata = new MetadataClient(groups.metadata());
         var ids = new RaftGroupIds(node.metadata().clusterId(), List.of(), 0);
         var driver = new PlacementDriver(
-                groups, admin.monitor(), admin.locations(), metadata, ids, peers, TIMEOUT, admin::status);
-        return new DataGroupRecovery(groups, admin.monitor(), metadata, driver, ids, peers);
+                groups, member.monitor(), member.locations(), metadata, ids, peers, TIMEOUT, member::status);
+        return new DataGroupRecovery(groups, member.monitor(), metadata, driver, ids, peers);
     }
 }

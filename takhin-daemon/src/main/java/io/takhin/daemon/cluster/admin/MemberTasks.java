@@ -1,0 +1,208 @@
+package io.takhin.daemon.cluster.admin;
+
+import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.AddressUpdater;
+import io.takhin.daemon.cluster.membership.ChangeDriver;
+import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.membership.FollowerLag;
+import io.takhin.daemon.cluster.membership.LeaderBalancer;
+import io.takhin.daemon.cluster.membership.MemberMonitor;
+import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.membership.NodeStatus;
+import io.takhin.daemon.cluster.membership.PeerRegistry;
+import io.takhin.daemon.cluster.membership.RemovalDetector;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.placement.MemberDriver;
+import io.takhin.daemon.cluster.placement.PlacementDriver;
+import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.TopicDistribution;
+import io.takhin.daemon.core.placement.PlacementPlanner;
+import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.PartitionCapacity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** What a member does without being asked: it watches the others, and as a leader it carries out changes. */
+public final class MemberTasks {
+
+    /** Runs tasks repeatedly. */
+    public interface Schedule {
+        /** Runs a task that may block, never twice at the same time; {@code what} names it in the log. */
+        void every(Duration interval, String what, Runnable task);
+    }
+
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+
+    // Shared with RaftAdmin.
+    final MetadataClient metadata;
+    final FollowerLag lag;
+    final PlacementDriver placement;
+    final FeatureLevels levels;
+
+    private final RaftOptions options;
+    private final RaftPorts ports;
+    private final RaftGroups groups;
+    private final PeerRegistry registry;
+    private final Executor background;
+    private final OwnStatus own;
+    private final MemberMonitor monitor;
+    private final DataGroupLocations locations;
+    private final MemberDriver mover;
+    private final LeaderBalancer balancer;
+    private final ChangeDriver driver;
+    private final AddressUpdater addresses;
+    private final RemovalDetector removal;
+    private final ClusterFormatter formatter;
+
+    /** As of the last poll: determining it reads from the disk, and peers' requests must not wait for that. */
+    private volatile NodeCondition condition = NodeCondition.STARTING;
+
+    private volatile Supplier<Map<String, Long>> placed = Map::of;
+
+    /** The tasks of a node; {@code background} runs what may block. */
+    public MemberTasks(
+            RaftOptions options,
+            RaftPorts ports,
+            RaftGroupIds ids,
+            RaftGroups groups,
+            PeerRegistry registry,
+            Peers peers,
+            Executor background) {
+        this.options = options;
+        this.ports = ports;
+        this.registry = registry;
+        this.background = background;
+        this.groups = groups;
+        this.metadata = new MetadataClient(groups.metadata());
+        var clock = ports.clock();
+        this.lag = new FollowerLag(groups);
+        this.own = new OwnStatus(options, ports, groups, registry, lag, () -> condition, () -> placed.get());
+        this.removal = new RemovalDetector(groups.metadata(), options, ports.faults()::removed);
+        this.monitor = new MemberMonitor(groups.metadata(), peers, this::statusReceived);
+        this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);
+        this.mover = new MemberDriver(groups, monitor);
+        this.placement = new PlacementDriver(
+                groups,
+                monitor,
+                locations,
+                metadata,
+                ids,
+                peers,
+                options.tuning().replaceAfter(),
+                this::status);
+        this.balancer = new LeaderBalancer(groups, monitor, metadata, ports.condition(), clock);
+        this.driver = new ChangeDriver(groups, monitor, metadata, clock);
+        this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
+        this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
+        this.formatter = new ClusterFormatter(options, groups, monitor, metadata, levels);
+    }
+
+    /** Tracks which members are reachable. */
+    public MemberMonitor monitor() {
+        return monitor;
+    }
+
+    /** Where the data groups are. */
+    public DataGroupLocations locations() {
+        return locations;
+    }
+
+    /** See {@link PlacementPlanner#groupsFor}. */
+    public Outcome<List<DataGroupPlacement>> groupsFor(int replicas) {
+        return placement.planner(groups.image()).groupsFor(replicas);
+    }
+
+    /** The rejection if some node can't host its share of {@code more} partitions; empty if all can. */
+    public Optional<Rejection> capacityRefusal(int more, int replicas) {
+        var image = groups.image();
+        var partitions = TopicDistribution.partitionsByNode(image);
+        int share = PartitionCapacity.share(more, replicas, partitions.size());
+        return ports.capacity()
+                .refusal(options.nodeId(), image, partitions.get(options.nodeId()), share)
+                .or(() -> monitor.statuses().stream()
+                        .flatMap(node -> Optional.ofNullable(node.capacity())
+                                .flatMap(capacity ->
+                                        capacity.refusal(node.nodeId(), image, partitions.get(node.nodeId()), share))
+                                .stream())
+                        .findFirst());
+    }
+
+    /** Formats a new cluster. */
+    public ClusterFormatter formatter() {
+        return formatter;
+    }
+
+    /** Whether this node is forming the cluster. */
+    public boolean isForming() {
+        return levels.isForming();
+    }
+
+    /** Starts the tasks. Most have an effect only while this node leads a Raft group. */
+    public void start(Schedule schedule) {
+        schedule.every(Duration.ofMillis(500), "poll members", this::pollMembers);
+        schedule.every(Duration.ofMillis(500), "raise the first feature level", levels::raiseFirst);
+        schedule.every(Duration.ofSeconds(5), "format the cluster", formatter::formatAgain);
+        schedule.every(Duration.ofMillis(250), "continue membership change", () -> {
+            addresses.update();
+            driver.drive();
+        });
+        schedule.every(Duration.ofMillis(250), "balance leaders", balancer::balance);
+        schedule.every(Duration.ofMillis(500), "move data groups", mover::run);
+        schedule.every(Duration.ofMillis(500), "place data groups", placement::run);
+    }
+
+    /** Polls the peers' status, and updates it with what this node knows as a leader. */
+    private void pollMembers() {
+        condition = ports.condition().get();
+        monitor.followersAnswered(lag.led());
+        registry.statusReceived(status());
+        registry.updateMembers(own::configuration, monitor.statuses());
+        monitor.ask();
+        // That a member stops answering is not an event.
+        groups.signals().clusterChanged();
+    }
+
+    /** Sets the source of the placements that this node has carried out. */
+    public void placed(Supplier<Map<String, Long>> source) {
+        placed = source;
+    }
+
+    /** Transfers all leadership of this node to other nodes, as far as possible. */
+    public void leave() {
+        balancer.leave(LEAVE_TIMEOUT);
+    }
+
+    /** Fails requests that are waiting for the metadata leader. */
+    public void close() {
+        metadata.close();
+    }
+
+    /** Whether the node is shutting down because it was removed. */
+    public boolean wasRemoved() {
+        return removal.isNoticed();
+    }
+
+    private void statusReceived(NodeStatus member) {
+        registry.statusReceived(member);
+        locations.statusReceived(member);
+        removal.check(member);
+        groups.signals().clusterChanged();
+        if (levels.isForming()) {
+            background.execute(levels::raiseFirst);
+        }
+    }
+
+    /** The status that this node reports to the other members. */
+    public NodeStatus status() {
+        return own.status();
+    }
+}
