@@ -81,12 +81,18 @@ class IdentityIT {
 
         // Then
         awaitInSync();
-        RaftFixture.await(
-                "all Raft configurations have the new address",
-                RaftCluster.PATIENCE,
-                () -> cluster.nodes().values().stream().allMatch(node -> hasAddress(node, 3, moved)));
+        awaitAddress(3, moved);
         restart(1);
         restart(3);
+        awaitAddress(3, cluster.address(3));
+    }
+
+    /** Only afterwards may another node move, as in the next test. */
+    private static void awaitAddress(int id, String address) {
+        RaftFixture.await(
+                "all Raft configurations have node " + id + " at " + address,
+                RaftCluster.PATIENCE,
+                () -> cluster.nodes().values().stream().allMatch(node -> hasAddress(node, id, address)));
     }
 
     private static boolean hasAddress(RaftBackend node, int id, String address) {
@@ -115,6 +121,8 @@ class IdentityIT {
         // Then
         awaitInSync();
         restart(2, 3);
+        awaitAddress(2, cluster.address(2));
+        awaitAddress(3, cluster.address(3));
     }
 
     @Test

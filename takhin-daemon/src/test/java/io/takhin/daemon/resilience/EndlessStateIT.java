@@ -10,6 +10,8 @@ import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.kafka.net.RawClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,7 +145,11 @@ class EndlessStateIT {
             var clients = new ArrayList<RawClient>();
             try {
                 for (int n = 0; n < 60; n++) {
-                    clients.add(new RawClient(cluster.ports(1).kafka()));
+                    var socket = new Socket(
+                            InetAddress.getLoopbackAddress(), cluster.ports(1).kafka());
+                    clients.add(new RawClient(socket));
+                    // The last response is built after 400 MB of others.
+                    socket.setSoTimeout(60_000);
                     clients.getLast().send(ApiKeys.OFFSET_FETCH, OFFSETS_WITH_NAMES, fetch, n);
                 }
                 clients.getLast().receive();
