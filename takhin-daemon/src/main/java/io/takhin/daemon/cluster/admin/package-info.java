@@ -1,4 +1,4 @@
-/** Operator requests to a cluster. */
+/** Operator requests to a cluster, and the tasks that each member runs by itself. */
 @NullMarked
 package io.takhin.daemon.cluster.admin;
 
