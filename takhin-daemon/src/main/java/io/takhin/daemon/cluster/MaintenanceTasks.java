@@ -1,5 +1,9 @@
 package io.takhin.daemon.cluster;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import io.takhin.daemon.port.Subscription;
+
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
@@ -19,10 +23,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Periodic tasks of a node: checkpoints on every node; retention, topic placement and similar decisions on leaders
+ * Background tasks of a node: checkpoints on every node; retention, topic placement and similar decisions on leaders
  * only.
  */
-final class MaintenanceTasks {
+final class MaintenanceTasks implements MemberTasks.Schedule {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -35,6 +39,7 @@ final class MaintenanceTasks {
     private final FreeSpaceGuard space;
     private final Clock clock;
     private final RetentionLimit retention;
+    private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
     MaintenanceTasks(
             RaftOptions options,
@@ -59,7 +64,7 @@ final class MaintenanceTasks {
         every(Duration.ofMillis(500), "check free space", space::check);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
         every(Duration.ofSeconds(1), "expire requests", groups::failExpired);
-        member.start(this::every);
+        member.start(this);
         every(
                 Duration.ofMillis(500),
                 "adopt copied checkpoints",
@@ -68,7 +73,7 @@ final class MaintenanceTasks {
                 Duration.ofSeconds(2),
                 "recover replicas",
                 () -> each(groups.data().stream(), ReplicaMaintenance::recover));
-        every(Duration.ofMillis(500), "open and remove replicas", hosting);
+        onChange("open and remove replicas", hosting);
         every(Duration.ofSeconds(1), "place topics", () -> onEachLed(placement::reconcile));
         every(
                 options.tuning().checkpointInterval(),
@@ -78,10 +83,22 @@ final class MaintenanceTasks {
         every(options.tuning().retentionInterval(), "forget producers", () -> onEachLed(this::forget));
     }
 
-    private void every(Duration interval, String what, Runnable task) {
+    /** Starts no more tasks; those that run continue. */
+    void stop() {
+        threads.timer().shutdownNow();
+        subscriptions.forEach(Subscription::close);
+    }
+
+    @Override
+    public void onChange(String what, Runnable task) {
+        subscriptions.add(groups.signals().onCluster(new SerialTask(what, task, threads.work())::changed));
+    }
+
+    @Override
+    public void every(Duration interval, String what, Runnable task) {
         var _ = threads.timer()
                 .scheduleWithFixedDelay(
-                        new PeriodicTask(what, task, threads.work()),
+                        new SerialTask(what, task, threads.work())::start,
                         interval.toMillis(),
                         interval.toMillis(),
                         TimeUnit.MILLISECONDS);

@@ -123,7 +123,7 @@ public final class RaftBackend implements Backend {
         this.links = new RaftPeerLink(groups.metadata(), peers, registry);
         this.catchUp =
                 new StartupCatchUp(groups, closed::get, () -> threads.work().execute(groups::endReplay));
-        this.member = new MemberTasks(options, ports, ids, groups, registry, peers, threads.work());
+        this.member = new MemberTasks(options, ports, ids, groups, registry, peers);
         this.admin = new RaftAdmin(options, ids, groups, peers, member, ports.clock());
         var placement = new TopicPlacement(groups, member.locations(), ports.version());
         this.changes = new TopicChanges(options, ports, groups, placement, member::groupsFor, member::capacityRefusal);
@@ -371,7 +371,7 @@ public final class RaftBackend implements Backend {
     public void close() {
         if (closing.compareAndSet(false, true)) {
             events.closing();
-            threads.timer().shutdownNow();
+            maintenance.stop();
             handOver();
             closed.set(true);
             member.close();

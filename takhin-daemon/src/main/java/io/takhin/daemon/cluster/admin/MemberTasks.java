@@ -34,9 +34,12 @@ import java.util.function.Supplier;
 /** What a member does without being asked: it watches the others, and as a leader it carries out changes. */
 public final class MemberTasks {
 
-    /** Runs tasks repeatedly. */
+    /** Runs tasks that may block, each never twice at the same time; {@code what} names one in the log. */
     public interface Schedule {
-        /** Runs a task that may block, never twice at the same time; {@code what} names it in the log. */
+        /** Runs a task after each change of the metadata, of this node's leadership or of a member's status. */
+        void onChange(String what, Runnable task);
+
+        /** Runs a task at an interval. */
         void every(Duration interval, String what, Runnable task);
     }
 
@@ -52,7 +55,6 @@ public final class MemberTasks {
     private final RaftPorts ports;
     private final RaftGroups groups;
     private final PeerRegistry registry;
-    private final Executor background;
     private final OwnStatus own;
     private final MemberMonitor monitor;
     private final DataGroupLocations locations;
@@ -68,19 +70,17 @@ public final class MemberTasks {
 
     private volatile Supplier<Map<String, Long>> placed = Map::of;
 
-    /** The tasks of a node; {@code background} runs what may block. */
+    /** The tasks of a node. */
     public MemberTasks(
             RaftOptions options,
             RaftPorts ports,
             RaftGroupIds ids,
             RaftGroups groups,
             PeerRegistry registry,
-            Peers peers,
-            Executor background) {
+            Peers peers) {
         this.options = options;
         this.ports = ports;
         this.registry = registry;
-        this.background = background;
         this.groups = groups;
         this.metadata = new MetadataClient(groups.metadata());
         var clock = ports.clock();
@@ -148,15 +148,16 @@ public final class MemberTasks {
 
     /** Starts the tasks. Most have an effect only while this node leads a Raft group. */
     public void start(Schedule schedule) {
-        schedule.every(Duration.ofMillis(500), "poll members", this::pollMembers);
-        schedule.every(Duration.ofMillis(500), "raise the first feature level", levels::raiseFirst);
-        schedule.every(Duration.ofSeconds(5), "format the cluster", formatter::formatAgain);
-        schedule.every(Duration.ofMillis(250), "continue membership change", () -> {
+        schedule.onChange("raise the first feature level", levels::raiseFirst);
+        schedule.onChange("continue membership change", () -> {
             addresses.update();
             driver.drive();
         });
+        schedule.onChange("move data groups", mover::run);
+        schedule.every(Duration.ofMillis(500), "poll members", this::pollMembers);
+        schedule.every(Duration.ofSeconds(5), "format the cluster", formatter::formatAgain);
+        // These decide by how long nodes have been up or away, and by sizes.
         schedule.every(Duration.ofMillis(250), "balance leaders", balancer::balance);
-        schedule.every(Duration.ofMillis(500), "move data groups", mover::run);
         schedule.every(Duration.ofMillis(500), "place data groups", placement::run);
     }
 
@@ -196,9 +197,6 @@ public final class MemberTasks {
         locations.statusReceived(member);
         removal.check(member);
         groups.signals().clusterChanged();
-        if (levels.isForming()) {
-            background.execute(levels::raiseFirst);
-        }
     }
 
     /** The status that this node reports to the other members. */

@@ -33,19 +33,18 @@ public final class ChangeDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** How often a group may answer that it is changing before a rollback forces it to stop. */
-    private static final int REFUSALS_MAX = 8;
+    /** How long a group may answer that it is changing before a rollback forces it to stop. */
+    private static final long REFUSED_NANOS_MAX = 2_000_000_000L;
 
     private final RaftGroups groups;
     private final MemberMonitor monitor;
     private final MetadataClient metadata;
     private final Clock clock;
-    private final AtomicBoolean running = new AtomicBoolean();
 
-    // For the current goal; accessed only while holding `running`.
+    // For the current goal.
     private String goalKey = "";
     private final Set<RaftReplica> reached = new HashSet<>();
-    private int refusals;
+    private long sinceNanos;
     private String delay = "";
 
     /** Carries out the change in {@code metadata}. */
@@ -56,21 +55,12 @@ public final class ChangeDriver {
         this.clock = clock;
     }
 
-    /**
-     * Advances the change as far as possible. Blocks for a few seconds at most; a concurrent call returns immediately.
-     */
+    /** Advances the change as far as possible. Blocks for a few seconds at most; one thread at a time calls it. */
     public void drive() {
-        if (!running.compareAndSet(false, true)) {
-            return;
-        }
-        try {
-            for (var change = metadata.control().change();
-                    change != null && groups.metadata().leads() && drive(change);
-                    change = metadata.control().change()) {
-                LOG.atDebug().addKeyValue("change", change.what()).log("A step of a membership change is complete");
-            }
-        } finally {
-            running.set(false);
+        for (var change = metadata.control().change();
+                change != null && groups.metadata().leads() && drive(change);
+                change = metadata.control().change()) {
+            LOG.atDebug().addKeyValue("change", change.what()).log("A step of a membership change is complete");
         }
     }
 
@@ -85,7 +75,7 @@ public final class ChangeDriver {
         if (!key.equals(goalKey)) {
             goalKey = key;
             reached.clear();
-            refusals = 0;
+            sinceNanos = System.nanoTime();
         }
         for (var group : order(change.goal())) {
             if (!reached.contains(group) && !reach(group, change)) {
@@ -138,7 +128,6 @@ public final class ChangeDriver {
             return true;
         } catch (IOException e) {
             noteDelay(group, change, String.valueOf(e.getMessage()));
-            refusals++;
             endStaging(group, leader.get(), change);
             return false;
         }
@@ -189,8 +178,8 @@ public final class ChangeDriver {
      * it.
      */
     private void endStaging(RaftGroupMember<?> group, RaftMember leader, MembershipChange change) {
-        if (change.rollingBack() && refusals >= REFUSALS_MAX) {
-            refusals = 0;
+        if (change.rollingBack() && System.nanoTime() - sinceNanos >= REFUSED_NANOS_MAX) {
+            sinceNanos = System.nanoTime();
             try {
                 group.transferLeadership(leader, null, TRANSFER_TIMEOUT);
             } catch (IOException e) {

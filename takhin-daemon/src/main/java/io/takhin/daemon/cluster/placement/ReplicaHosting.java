@@ -47,6 +47,9 @@ public final class ReplicaHosting {
     /** The groups that have had their present replica on this node as a member. */
     private final Set<Integer> admitted = new HashSet<>();
 
+    /** The last failure of each group, which is logged only once. */
+    private final Map<Integer, String> failures = new HashMap<>();
+
     /** What the node has carried out, see {@link #placed}. */
     private volatile Map<String, Long> placed = Map.of();
 
@@ -88,12 +91,14 @@ public final class ReplicaHosting {
                                     : open(placement).name(),
                             placement.version());
                 }
-
+                failures.remove(placement.group());
             } catch (IOException | RuntimeException e) {
-                LOG.atError()
-                        .addKeyValue("group", placement.group())
-                        .setCause(e)
-                        .log("A replica could not be opened or removed; this is retried");
+                if (!e.toString().equals(failures.put(placement.group(), e.toString()))) {
+                    LOG.atError()
+                            .addKeyValue("group", placement.group())
+                            .setCause(e)
+                            .log("A replica could not be opened or removed; this is retried");
+                }
             }
         }
         placed = Map.copyOf(done);

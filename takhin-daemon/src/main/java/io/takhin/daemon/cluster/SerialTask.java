@@ -6,24 +6,31 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a task in the background each time a timer runs it, unless its previous run has not ended. */
-final class PeriodicTask implements Runnable {
+/** Runs a task in the background, never twice at the same time. Thread-safe; no method blocks. */
+final class SerialTask {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SerialTask.class);
 
     private final String what;
     private final Runnable task;
     private final Executor background;
     private final AtomicBoolean started = new AtomicBoolean();
+    private volatile boolean changed;
 
-    PeriodicTask(String what, Runnable task, Executor background) {
+    SerialTask(String what, Runnable task, Executor background) {
         this.what = what;
         this.task = task;
         this.background = background;
     }
 
-    @Override
-    public void run() {
+    /** Runs the task after an event. Events during a run cause one more run, which sees them all. */
+    void changed() {
+        changed = true;
+        start();
+    }
+
+    /** Runs the task unless its previous run has not ended. */
+    void start() {
         if (!started.compareAndSet(false, true)) {
             return;
         }
@@ -36,6 +43,7 @@ final class PeriodicTask implements Runnable {
     }
 
     private void runTask() {
+        changed = false;
         try {
             task.run();
         } catch (RuntimeException e) {
@@ -43,6 +51,9 @@ final class PeriodicTask implements Runnable {
             LOG.atError().addKeyValue("task", what).setCause(e).log("A maintenance task failed");
         } finally {
             started.set(false);
+        }
+        if (changed) {
+            start();
         }
     }
 }
