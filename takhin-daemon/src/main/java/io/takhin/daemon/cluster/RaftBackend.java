@@ -118,7 +118,7 @@ public final class RaftBackend implements Backend {
         this.node = new RaftNode(options.server(), replicas.stateMachines(), port);
         this.groups = new RaftGroups(replicas, node, peers, ports.clock(), ports.producerState());
         groups.replicas()
-                .replicatedIf(() -> !groups.metadata().isOpen()
+                .offline().replicatedIf(() -> !groups.metadata().isOpen()
                         || groups.metadata().members().size() > 1);
         this.links = new RaftPeerLink(groups.metadata(), peers, registry);
         this.catchUp =
@@ -335,7 +335,7 @@ public final class RaftBackend implements Backend {
     public List<OfflineReplica> offlineReplicas() {
         var image = metadata();
         // The log of a deleted topic is closed after the next checkpoint.
-        return groups.replicas().offline().stream()
+        return groups.replicas().offline().list().stream()
                 .filter(replica -> image.topic(replica.partition().topicId()).isPresent())
                 .toList();
     }

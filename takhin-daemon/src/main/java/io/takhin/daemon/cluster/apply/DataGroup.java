@@ -45,11 +45,10 @@ public final class DataGroup implements ClusterMachine {
     private final FaultHandler faults;
     private final DataMachine machine;
     private final ReplicaCopies copies;
+    private final CheckpointInstaller installer;
     private volatile DataGroupImage image;
     /** The image of the newest checkpoint on disk. */
     private volatile DataGroupImage checkpointed;
-    /** The state before an installation that has not finished, null otherwise. */
-    private @Nullable DataGroupImage beforeInstall;
     /** The offline partitions whose logs were emptied to copy all records. Used by the thread that recovers. */
     private final Set<PartitionId> emptied = new HashSet<>();
 
@@ -62,6 +61,7 @@ public final class DataGroup implements ClusterMachine {
         this.machine = new DataMachine(replicas.store()::segmentBytes);
         this.image = DataGroupImage.empty(group);
         this.checkpointed = image;
+        this.installer = new CheckpointInstaller(this::image, next -> image = next, replicas, signals);
     }
 
     /** The newest state. Thread-safe. */
@@ -144,9 +144,8 @@ public final class DataGroup implements ClusterMachine {
         }
     }
 
-    /** Whether this group changes a partition's log on this node; another one does if it has taken it over. */
     private boolean owns(PartitionId id) {
-        return !image.partition(id).released() && replicas.owns(image.group(), id);
+        return replicas.owns(image, id);
     }
 
     /**
@@ -159,7 +158,7 @@ public final class DataGroup implements ClusterMachine {
         }
         var known = new ArrayList<Outcome<Appended>>(outcomes.size());
         for (int n = 0; n < outcomes.size(); n++) {
-            var problem = replicas.problem(partitions.get(n));
+            var problem = replicas.offline().problem(partitions.get(n));
             known.add(
                     problem.isPresent() && outcomes.get(n) instanceof Outcome.Done<Appended>
                             ? Outcome.reject(
@@ -194,7 +193,7 @@ public final class DataGroup implements ClusterMachine {
         var taken = image;
         var deletable = replicas.deletable(taken.group());
         var incomplete = offline();
-        long failures = replicas.failures();
+        long failures = replicas.offline().failures();
         return new Captured() {
             @Override
             public void flush() throws IOException {
@@ -202,8 +201,8 @@ public final class DataGroup implements ClusterMachine {
                         .flush(taken.partitions()
                                 .filter(id -> !incomplete.contains(id))
                                 .toList())
-                        .forEach(replicas::fail);
-                if (replicas.failures() != failures) {
+                        .forEach(replicas.offline()::fail);
+                if (replicas.offline().failures() != failures) {
                     throw new IOException("a partition went offline in the meantime");
                 }
             }
@@ -245,104 +244,14 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public void install(long index, byte[] body, Source leader, long ageMs) throws IOException {
-        if (!copies.run(() -> install(read(body).image(), copies.from(leader), ageMs))) {
+        if (!copies.run(() -> installer.install(read(body).image(), copies.from(leader), ageMs))) {
             throw new IOException(ReplicaCopies.ENDED);
-        }
-    }
-
-    private void install(DataGroupImage target, Source leader, long ageMs) throws IOException {
-        boolean resumed = beforeInstall != null;
-        if (!resumed) {
-            beforeInstall = image;
-        }
-        var known = image;
-        replace(target);
-        replicas.take(
-                target.group(),
-                target.partitions().filter(id -> !target.partition(id).released()));
-        var own = target.partitions()
-                .filter(id -> !target.partition(id).released() && replicas.owns(target.group(), id))
-                .toList();
-        // An earlier run may have left records of a partition that is new here; they were not recovered.
-        own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
-        // Release 0.1 would take an incomplete copy for a complete one.
-        if (!resumed && target.featureLevel() > FeatureLevel.FIRST) {
-            own.stream()
-                    .filter(known::has)
-                    .forEach(id -> replicas.run(id, log -> refuseOutdated(log, target.partition(id), ageMs)));
-        }
-        for (var id : own) {
-            copy(id, target, leader);
-        }
-        image = target;
-        beforeInstall = null;
-        target.partitions().forEach(signals::fire);
-    }
-
-    /**
-     * Takes a compacted partition offline if the records that it lacks may have included tombstones that are gone
-     * everywhere. {@link ReplicaRecovery} then copies all its records.
-     */
-    private static void refuseOutdated(ReplicaLog log, PartitionState target, long ageMs) throws IOException {
-        // Half of the time is left for the copy and for differences between clocks.
-        if (log.endOffset() < target.endOffset() && log.mayHaveGaps() && ageMs > log.deleteRetentionMs() / 2) {
-            throw new IOException("its records are copied again, because this node was away for so long that it may"
-                    + " have missed deletions");
-        }
-    }
-
-    /** Drops topics that are not in another image, and opens those that are. */
-    private void replace(DataGroupImage target) {
-        for (var placed : List.copyOf(image.topics())) {
-            if (target.topic(placed.topic().id()).isEmpty()) {
-                var topic = placed.topic();
-                image = image.without(topic.id());
-                carryOut(new LogEffect.Drop(topic));
-            }
-        }
-        for (var placed : target.topics()) {
-            replicas.place(
-                    target.group(),
-                    placed.topic(),
-                    target.partitionsOf(placed.topic()).toList());
-            image = image.with(placed.topic(), placed.metadataIndex());
-        }
-    }
-
-    private void copy(PartitionId id, DataGroupImage target, Source leader) throws IOException {
-        if (replicas.isOffline(id)) {
-            return;
-        }
-        try {
-            new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
-        } catch (CatchUp.UnreachableException e) {
-            throw e;
-        } catch (IOException | RuntimeException e) {
-            replicas.fail(id, e);
         }
     }
 
     @Override
     public void abandonInstall() {
-        var before = beforeInstall;
-        if (before == null) {
-            return;
-        }
-        replace(before);
-        image = before;
-        // Entries up to the copied offsets will be applied again, each with the end offset it had on the other
-        // nodes.
-        before.partitions()
-                .filter(this::owns)
-                .forEach(id -> replicas.run(id, log -> {
-                    long end = before.partition(id).endOffset();
-                    if (log.endOffset() < end) {
-                        // The installation had dropped the topic, and its log is deleted.
-                        throw new IOException("its records from offset " + log.endOffset() + " are missing");
-                    }
-                    log.revertTo(end);
-                }));
-        beforeInstall = null;
+        installer.abandon();
     }
 
     @Override

@@ -94,14 +94,14 @@ final class ReplicaRecovery {
     /** Keeps a partition offline unless its topic has been deleted. */
     private void fail(PartitionId partition, Exception cause) {
         if (newest.get().has(partition)) {
-            replicas.fail(partition, cause);
+            replicas.offline().fail(partition, cause);
         }
     }
 
     private void open(TopicState topic, PartitionId partition) {
         try {
             var state = image.partition(partition);
-            if (replicas.isDamaged(partition) && replicas.isReplicated()) {
+            if (replicas.offline().isDamaged(partition) && replicas.offline().isReplicated()) {
                 repair(topic, partition, state);
             }
             var log = replicas.reopen(topic, partition);
@@ -122,7 +122,7 @@ final class ReplicaRecovery {
      * member has answered.
      */
     private void repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
-        var failure = new DamagedLogException(replicas.problem(partition).orElse("its log is damaged"));
+        var failure = new DamagedLogException(replicas.offline().problem(partition).orElse("its log is damaged"));
         for (var peer : history.peers()) {
             try {
                 var source = new CatchUp(copies.from(peer), partition);
@@ -239,7 +239,7 @@ final class ReplicaRecovery {
             boolean same = now.has(partition) == image.has(partition)
                     && now.partition(partition).equals(image.partition(partition));
             if (same) {
-                replicas.recovered(partition);
+                replicas.offline().recovered(partition);
             }
             return same;
         });

@@ -36,12 +36,9 @@ import org.slf4j.LoggerFactory;
  * open and drop the topic at different times, but share its directory. It is deleted when the last group has dropped
  * the topic.
  *
- * <p>A log that fails goes offline without affecting the others. It is not used until {@link ReplicaRecovery} has
- * brought it up to date.
+ * <p>A log that fails becomes one of the {@link OfflineReplicas}, without affecting the others.
  */
 public final class Replicas {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
 
     private final ReplicaStore store;
     /** The groups that have each topic open. Its monitor also guards changes of the store, which are rare. */
@@ -52,18 +49,14 @@ public final class Replicas {
      * The newest data group that has taken each log. Partitions move only to newer groups, which have higher numbers.
      */
     private final ConcurrentMap<PartitionId, Integer> owners = new ConcurrentHashMap<>();
-    /** Why a partition is offline. */
-    private final ConcurrentMap<PartitionId, OfflineReplica> offline = new ConcurrentHashMap<>();
+
+    private final OfflineReplicas offline = new OfflineReplicas();
     /** Topics that the metadata log deletes, as found at startup. */
     private DeletedTopics deleted = DeletedTopics.NONE;
     /** Those of them that a data group still has: their logs are neither opened nor created. */
     private final Set<TopicId> ending = ConcurrentHashMap.newKeySet();
 
-    private volatile BooleanSupplier replicated = () -> true;
-    private volatile Consumer<PartitionId> changed = _ -> {};
     private volatile Predicate<TopicId> moves = _ -> false;
-    /** How often a log failed. */
-    private final AtomicLong failures = new AtomicLong();
 
     /** Limits what all copies from other nodes receive together. */
     private final BandwidthLimit copies;
@@ -81,7 +74,7 @@ public final class Replicas {
     public Replicas(ReplicaStore store, LongSupplier copiedBytesPerSecond) {
         this.copies = new BandwidthLimit(copiedBytesPerSecond, new CountDownLatch(1));
         this.store = store;
-        store.onDamage(this::damaged);
+        store.onDamage(offline::damaged);
     }
 
     /** Sets which topics' partitions can change their data group, so that a missing one need not be deleted. */
@@ -110,6 +103,11 @@ public final class Replicas {
         return owner == null || owner <= group;
     }
 
+    /** The same for a group in a state, in which it may have released the partition. */
+    boolean owns(DataGroupImage group, PartitionId partition) {
+        return !group.partition(partition).released() && owns(group.group(), partition);
+    }
+
     /** The copies of one more data group. */
     ReplicaCopies copies() {
         return new ReplicaCopies(copies);
@@ -119,11 +117,6 @@ public final class Replicas {
     @FunctionalInterface
     interface Work {
         void on(ReplicaLog log) throws IOException;
-    }
-
-    /** Sets who is told when a log goes offline or online. The listener must not block. */
-    public void onChange(Consumer<PartitionId> listener) {
-        changed = listener;
     }
 
     /** Keeps the logs of these topics closed until {@link #endReplay}. Call it before {@link #open}. */
@@ -156,7 +149,7 @@ public final class Replicas {
         }
         newest.keySet().removeAll(ending);
         store.openAll(newest.values().stream().map(DataGroupImage.Placed::topic).toList(), endOffsets, progress)
-                .forEach(this::fail);
+                .forEach(offline::fail);
     }
 
     /** Notes that a data group has a topic, which it learnt of at an index of the metadata. */
@@ -177,7 +170,7 @@ public final class Replicas {
         deleted = DeletedTopics.NONE;
         for (var topic : topics) {
             if (isLive.test(topic.id()) && ending.contains(topic.id())) {
-                topic.partitions().forEach(id -> fail(id, new IOException("its log was not opened at the start")));
+                topic.partitions().forEach(id -> offline.fail(id, new IOException("its log was not opened at the start")));
                 ending.remove(topic.id());
             }
         }
@@ -190,8 +183,8 @@ public final class Replicas {
         if (ending.contains(topic.id())) {
             return;
         }
-        var online = partitions.stream().filter(id -> !offline.containsKey(id)).toList();
-        store.place(topic, online).forEach(this::fail);
+        var online = partitions.stream().filter(id -> !offline.contains(id)).toList();
+        store.place(topic, online).forEach(offline::fail);
     }
 
     /**
@@ -224,7 +217,7 @@ public final class Replicas {
             } else {
                 store.remove(topic, partitions);
             }
-            offline.keySet().removeAll(partitions);
+            offline.forget(partitions);
         }
     }
 
@@ -236,7 +229,7 @@ public final class Replicas {
             if (mine.remove(topic.id()) != null && groups != null && groups.remove(group) && groups.isEmpty()) {
                 holders.remove(topic.id());
                 store.delete(topic);
-                offline.keySet().removeIf(id -> id.topicId().equals(topic.id()));
+                offline.retain(id -> !id.topicId().equals(topic.id()));
                 topic.partitions().forEach(owners::remove);
                 ending.remove(topic.id());
             }
@@ -254,79 +247,13 @@ public final class Replicas {
         try {
             work.on(log(partition));
         } catch (IOException | RuntimeException e) {
-            fail(partition, e);
+            offline.fail(partition, e);
         }
-    }
-
-    /** Takes a partition offline. */
-    void fail(PartitionId partition, Exception cause) {
-        failures.incrementAndGet();
-        // Users must not remove records that other nodes have.
-        boolean repairs = cause instanceof DamagedLogException && isReplicated();
-        var failed = repairs
-                ? new OfflineReplica(partition, OfflineCause.DAMAGED, ((DamagedLogException) cause).problem())
-                : OfflineReplica.of(partition, cause);
-        if (!failed.equals(offline.put(partition, failed))) {
-            LOG.atError()
-                    .addKeyValue("partition", partition)
-                    .addKeyValue("reason", failed.reason())
-                    .setCause(repairs ? null : cause)
-                    .log("The partition's replica on this node is offline; recovery is retried every few seconds");
-            changed.accept(partition);
-        }
-    }
-
-    /**
-     * Takes a damaged replica offline if other nodes have its records. Otherwise it continues to serve the undamaged
-     * ones. Returns whether it is repaired.
-     */
-    public boolean damaged(PartitionId partition, IOException damage) {
-        boolean repairs = isReplicated();
-        if (repairs) {
-            fail(partition, new DamagedLogException(damage.getMessage() + "; another node's copy replaces it", damage));
-        }
-        return repairs;
-    }
-
-    /** Whether a partition is offline because its log is damaged. */
-    boolean isDamaged(PartitionId partition) {
-        var failed = offline.get(partition);
-        return failed != null && failed.cause() == OfflineCause.DAMAGED;
-    }
-
-    /** Whether other nodes have the same partitions. */
-    boolean isReplicated() {
-        return replicated.getAsBoolean();
-    }
-
-    /** Sets whether other nodes have the same partitions; true unless set. */
-    public void replicatedIf(BooleanSupplier condition) {
-        replicated = condition;
     }
 
     /** Reopens the log of an offline partition. */
     synchronized ReplicaLog reopen(TopicState topic, PartitionId partition) throws IOException {
         return store.reopen(topic, partition);
-    }
-
-    /** Puts a partition back online after its log has caught up with the group. */
-    void recovered(PartitionId partition) {
-        if (offline.remove(partition) != null) {
-            LOG.atInfo()
-                    .addKeyValue("partition", partition)
-                    .log("The partition's replica on this node is online again");
-            changed.accept(partition);
-        }
-    }
-
-    /** Forgets the failures of logs that no data group on this node has any more. */
-    public void retainOffline(Predicate<PartitionId> isHere) {
-        offline.keySet().removeIf(isHere.negate());
-    }
-
-    /** The number of log failures since the start. */
-    long failures() {
-        return failures.get();
     }
 
     boolean noneOffline() {
@@ -337,22 +264,12 @@ public final class Replicas {
      * Whether a partition's replica on this node is offline, or has no log because its topic is about to be deleted.
      */
     boolean isOffline(PartitionId partition) {
-        return offline.containsKey(partition) || isEnding(partition);
+        return offline.contains(partition) || isEnding(partition);
     }
 
     /** Whether a partition's topic is about to be deleted by the replay. */
     boolean isEnding(PartitionId partition) {
         return ending.contains(partition.topicId());
-    }
-
-    /** Why a partition's replica on this node is offline, if it is. Thread-safe. */
-    public Optional<String> problem(PartitionId partition) {
-        return Optional.ofNullable(offline.get(partition)).map(OfflineReplica::reason);
-    }
-
-    /** The partitions whose replica on this node is offline. Thread-safe. */
-    public List<OfflineReplica> offline() {
-        return List.copyOf(offline.values());
     }
 
     /** The log of a partition if its group has opened it and it is online. Thread-safe. */
@@ -368,6 +285,11 @@ public final class Replicas {
     public ReplicaLog log(PartitionId partition) {
         return store.replica(partition)
                 .orElseThrow(() -> new IllegalStateException("no log for the open partition " + partition));
+    }
+
+    /** The logs that have failed. */
+    public OfflineReplicas offline() {
+        return offline;
     }
 
     /** The underlying store. */

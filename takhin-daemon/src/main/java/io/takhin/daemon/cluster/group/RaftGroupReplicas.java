@@ -50,7 +50,7 @@ public final class RaftGroupReplicas {
                         .control()
                         .number(options.nodeId(), ClusterControl.COPY_THROTTLE)
                         .orElse(options.tuning().copiedBytesPerSecond()));
-        replicas.onChange(signals::leadershipChanged);
+        replicas.offline().onChange(signals::leadershipChanged);
         this.metadataLog = RaftFiles.log(NodeVolumes.raft(options.directory()), ids.metadata());
         this.metadata = group(
                 ids.metadata(),

@@ -37,7 +37,7 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
 
     /** Called when the disk failed during a read. Returns whether the replica is repaired from another node. */
     boolean damaged(PartitionId id, IOException failure) {
-        return groups.replicas().damaged(id, failure);
+        return groups.replicas().offline().damaged(id, failure);
     }
 
     /** Finds an open partition, or returns why it is unavailable. */
@@ -65,7 +65,7 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
     }
 
     private Outcome<Open> open(PartitionId id, Assigned assigned, DataGroupMember group) {
-        var problem = groups.replicas().problem(id);
+        var problem = groups.replicas().offline().problem(id);
         if (problem.isPresent()) {
             return Outcome.reject(
                     Reason.STORAGE_FAILED,

@@ -104,7 +104,7 @@ public final class ReplicaHosting {
         placed = Map.copyOf(done);
         if (groups.image().control().isPlaced()) {
             groups.replicas()
-                    .retainOffline(id -> groups.data().stream()
+                    .offline().retain(id -> groups.data().stream()
                             .anyMatch(group -> group.machine().image().has(id)));
         }
     }

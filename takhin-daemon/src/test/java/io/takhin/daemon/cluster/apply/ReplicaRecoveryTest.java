@@ -174,7 +174,7 @@ class ReplicaRecoveryTest {
         // Then
         assertInstanceOf(Outcome.Unknown.class, refused, "it is committed, and this node can't say that it is written");
         assertInstanceOf(Outcome.Done.class, taken);
-        assertEquals("no space left on device", node.replicas.problem(BROKEN).orElseThrow());
+        assertEquals("no space left on device", node.replicas.offline().problem(BROKEN).orElseThrow());
         assertFalse(node.group.isWhole(), "the Raft log is needed for what the file lacks");
     }
 
@@ -220,7 +220,7 @@ class ReplicaRecoveryTest {
         node.logStart = 3;
         node.logs.mend();
         node.group.recover(node);
-        var alone = node.replicas.problem(BROKEN).orElse("");
+        var alone = node.replicas.offline().problem(BROKEN).orElse("");
 
         // When: the first peer was just added and has not opened the topic yet
         var added = new Node("c");
@@ -274,8 +274,8 @@ class ReplicaRecoveryTest {
         // Given
         var both = damaged(TOPIC);
         var node = both.getFirst();
-        assertTrue(node.replicas.isDamaged(BROKEN));
-        var problem = node.replicas.problem(BROKEN).orElseThrow();
+        assertTrue(node.replicas.offline().isDamaged(BROKEN));
+        var problem = node.replicas.offline().problem(BROKEN).orElseThrow();
         assertFalse(problem.contains("accept-loss") || problem.contains("trim"), problem);
         long bytes = Files.size(segment("a"));
         node.group.recover(node);
@@ -296,7 +296,7 @@ class ReplicaRecoveryTest {
         node.group.recover(node);
 
         // Then
-        assertEquals(Optional.empty(), node.replicas.problem(BROKEN));
+        assertEquals(Optional.empty(), node.replicas.offline().problem(BROKEN));
         assertEquals(21, node.end(BROKEN));
         assertArrayEquals(Files.readAllBytes(segment("b")), Files.readAllBytes(segment("a")));
         assertEquals(List.of("orders-0"), faults.repaired());
@@ -314,7 +314,7 @@ class ReplicaRecoveryTest {
         node.group.recover(node);
 
         // Then
-        assertEquals(Optional.empty(), node.replicas.problem(BROKEN));
+        assertEquals(Optional.empty(), node.replicas.offline().problem(BROKEN));
         assertArrayEquals(Files.readAllBytes(segment("b")), Files.readAllBytes(segment("a")));
     }
 
@@ -323,10 +323,10 @@ class ReplicaRecoveryTest {
         // Given
         var node = node("a");
         node.append(BROKEN, Records.batch("one"));
-        node.replicas.replicatedIf(() -> false);
+        node.replicas.offline().replicatedIf(() -> false);
 
         // When
-        boolean repairs = node.replicas.damaged(BROKEN, new DamagedLogException("damaged"));
+        boolean repairs = node.replicas.offline().damaged(BROKEN, new DamagedLogException("damaged"));
 
         // Then
         assertFalse(repairs);
@@ -359,7 +359,7 @@ class ReplicaRecoveryTest {
         node.writeCheckpoint();
 
         // Then
-        assertTrue(node.replicas.problem(BROKEN).orElse("").contains("missed deletions"));
+        assertTrue(node.replicas.offline().problem(BROKEN).orElse("").contains("missed deletions"));
 
         // When
         node.peers = List.of(source);
@@ -385,7 +385,7 @@ class ReplicaRecoveryTest {
             each.writeCheckpoint();
         }
         node.replicas.log(BROKEN).revertTo(1);
-        node.replicas.fail(BROKEN, new IOException("damaged"));
+        node.replicas.offline().fail(BROKEN, new IOException("damaged"));
         var answers = new AtomicInteger();
         node.peers = List.of(question -> {
             if (answers.getAndIncrement() > 1) {

@@ -98,7 +98,7 @@ final class SimulatedNode {
                             .filter(_ -> replica.machine() instanceof DataGroup))
                     .flatMap(checkpoint -> DataGroup.read(checkpoint.body()).incomplete().stream())
                     .toList();
-            for (var offline : opened.offline()) {
+            for (var offline : opened.offline().list()) {
                 // A topic that was deleted may be placed once more by a leader that lags, without its records.
                 CommittedHistory.check(
                         !disk.isSound()
@@ -172,7 +172,7 @@ final class SimulatedNode {
     @Override
     public String toString() {
         return "node " + id
-                + (isRunning() ? " " + groups + " offline " + replicas().offline() : " down");
+                + (isRunning() ? " " + groups + " offline " + replicas().offline().list() : " down");
     }
 
     /** An entry as this node takes it. */

@@ -1,0 +1,143 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.common.net.BandwidthLimit;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.OfflineCause;
+import io.takhin.daemon.port.log.OfflineReplica;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.port.log.ReplicaStore;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The partition logs of this node that have failed, and why. They are not used until {@link ReplicaRecovery} has brought
+ * them up to date. Thread-safe.
+ */
+public final class OfflineReplicas {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OfflineReplicas.class);
+
+    private final ConcurrentMap<PartitionId, OfflineReplica> offline = new ConcurrentHashMap<>();
+    private final AtomicLong failures = new AtomicLong();
+    private volatile BooleanSupplier replicated = () -> true;
+    private volatile Consumer<PartitionId> changed = _ -> {};
+
+    OfflineReplicas() {}
+
+    /** Sets who is told when a log goes offline or online. The listener must not block. */
+    public void onChange(Consumer<PartitionId> listener) {
+        changed = listener;
+    }
+
+    /** Takes a partition offline. */
+    void fail(PartitionId partition, Exception cause) {
+        failures.incrementAndGet();
+        // Users must not remove records that other nodes have.
+        boolean repairs = cause instanceof DamagedLogException && isReplicated();
+        var failed = repairs
+                ? new OfflineReplica(partition, OfflineCause.DAMAGED, ((DamagedLogException) cause).problem())
+                : OfflineReplica.of(partition, cause);
+        if (!failed.equals(offline.put(partition, failed))) {
+            LOG.atError()
+                    .addKeyValue("partition", partition)
+                    .addKeyValue("reason", failed.reason())
+                    .setCause(repairs ? null : cause)
+                    .log("The partition's replica on this node is offline; recovery is retried every few seconds");
+            changed.accept(partition);
+        }
+    }
+
+    /**
+     * Takes a damaged replica offline if other nodes have its records. Otherwise it continues to serve the undamaged
+     * ones. Returns whether it is repaired.
+     */
+    public boolean damaged(PartitionId partition, IOException damage) {
+        boolean repairs = isReplicated();
+        if (repairs) {
+            fail(partition, new DamagedLogException(damage.getMessage() + "; another node's copy replaces it", damage));
+        }
+        return repairs;
+    }
+
+    /** Whether a partition is offline because its log is damaged. */
+    boolean isDamaged(PartitionId partition) {
+        var failed = offline.get(partition);
+        return failed != null && failed.cause() == OfflineCause.DAMAGED;
+    }
+
+    /** Whether other nodes have the same partitions. */
+    boolean isReplicated() {
+        return replicated.getAsBoolean();
+    }
+
+    /** Sets whether other nodes have the same partitions; true unless set. */
+    public void replicatedIf(BooleanSupplier condition) {
+        replicated = condition;
+    }
+
+    /** Puts a partition back online after its log has caught up with the group. */
+    void recovered(PartitionId partition) {
+        if (offline.remove(partition) != null) {
+            LOG.atInfo()
+                    .addKeyValue("partition", partition)
+                    .log("The partition's replica on this node is online again");
+            changed.accept(partition);
+        }
+    }
+
+    /** Forgets the failures of logs that no data group on this node has any more. */
+    public void retain(Predicate<PartitionId> isHere) {
+        offline.keySet().removeIf(isHere.negate());
+    }
+
+    /** The number of log failures since the start. */
+    long failures() {
+        return failures.get();
+    }
+
+    /** Forgets the failures of logs that were deleted. */
+    void forget(Collection<PartitionId> partitions) {
+        partitions.forEach(offline::remove);
+    }
+
+    /** Whether no replica is offline. */
+    public boolean isEmpty() {
+        return offline.isEmpty();
+    }
+
+    boolean contains(PartitionId partition) {
+        return offline.containsKey(partition);
+    }
+
+    /** Why a partition's replica on this node is offline, if it is. */
+    public Optional<String> problem(PartitionId partition) {
+        return Optional.ofNullable(offline.get(partition)).map(OfflineReplica::reason);
+    }
+
+    /** The partitions whose replica on this node is offline. */
+    public List<OfflineReplica> list() {
+        return List.copyOf(offline.values());
+    }
+}
