@@ -1,9 +1,5 @@
 package io.takhin.daemon.cluster;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
-import io.takhin.daemon.port.Subscription;
-
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
@@ -12,12 +8,15 @@ import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

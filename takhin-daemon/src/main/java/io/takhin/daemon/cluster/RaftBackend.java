@@ -118,7 +118,8 @@ public final class RaftBackend implements Backend {
         this.node = new RaftNode(options.server(), replicas.stateMachines(), port);
         this.groups = new RaftGroups(replicas, node, peers, ports.clock(), ports.producerState());
         groups.replicas()
-                .offline().replicatedIf(() -> !groups.metadata().isOpen()
+                .offline()
+                .replicatedIf(() -> !groups.metadata().isOpen()
                         || groups.metadata().members().size() > 1);
         this.links = new RaftPeerLink(groups.metadata(), peers, registry);
         this.catchUp =

@@ -1,42 +1,20 @@
 package io.takhin.daemon.cluster.apply;
 
-import java.util.function.Consumer;
-import io.takhin.raft.apply.RaftGroupMachine;
-import java.util.function.Supplier;
-
-import io.takhin.common.error.UnsupportedLevelException;
-import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.FeatureLevel;
-import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
-import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.replica.AppendReply;
-import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.core.replica.DataCheckpoint;
-import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.core.replica.DataMachine;
-import io.takhin.daemon.core.replica.LevelMark;
-import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.core.replica.PartitionState;
-import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a data group that is behind the leader's Raft log to a checkpoint of the leader, by copying the missing records
- * (Raft §7). An installation that fails can be resumed or abandoned. No entries are applied meanwhile.
+ * Brings a data group that is behind the leader's Raft log to a checkpoint of the leader, by copying the missing
+ * records (Raft §7). An installation that fails can be resumed or abandoned. No entries are applied meanwhile.
  */
 final class CheckpointInstaller {
 
@@ -48,7 +26,8 @@ final class CheckpointInstaller {
     private @Nullable DataGroupImage beforeInstall;
 
     /** For the group whose image {@code newest} reads and {@code publish} replaces. */
-    CheckpointInstaller(Supplier<DataGroupImage> newest, Consumer<DataGroupImage> publish, Replicas replicas, Signals signals) {
+    CheckpointInstaller(
+            Supplier<DataGroupImage> newest, Consumer<DataGroupImage> publish, Replicas replicas, Signals signals) {
         this.newest = newest;
         this.publish = publish;
         this.replicas = replicas;
@@ -66,9 +45,7 @@ final class CheckpointInstaller {
         replicas.take(
                 target.group(),
                 target.partitions().filter(id -> !target.partition(id).released()));
-        var own = target.partitions()
-                .filter(id -> replicas.owns(target, id))
-                .toList();
+        var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
         // An earlier run may have left records of a partition that is new here; they were not recovered.
         own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
         // Release 0.1 would take an incomplete copy for a complete one.

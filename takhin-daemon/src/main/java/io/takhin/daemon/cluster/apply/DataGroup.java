@@ -3,7 +3,6 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -15,7 +14,6 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.LevelMark;
 import io.takhin.daemon.core.replica.LogEffect;
-import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
@@ -28,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A data group: the records of its partitions. Decisions depend only on the group's own log, not on the metadata (which

@@ -1,39 +1,25 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
-import io.takhin.common.net.BandwidthLimit;
-import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.port.log.DamagedLogException;
-import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OfflineReplica;
-import io.takhin.daemon.port.log.ReplicaLog;
-import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partition logs of this node that have failed, and why. They are not used until {@link ReplicaRecovery} has brought
- * them up to date. Thread-safe.
+ * The partition logs of this node that have failed, and why. They are not used until {@link ReplicaRecovery} has
+ * brought them up to date. Thread-safe.
  */
 public final class OfflineReplicas {
 

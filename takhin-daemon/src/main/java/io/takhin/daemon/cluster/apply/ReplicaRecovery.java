@@ -122,7 +122,8 @@ final class ReplicaRecovery {
      * member has answered.
      */
     private void repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
-        var failure = new DamagedLogException(replicas.offline().problem(partition).orElse("its log is damaged"));
+        var failure =
+                new DamagedLogException(replicas.offline().problem(partition).orElse("its log is damaged"));
         for (var peer : history.peers()) {
             try {
                 var source = new CatchUp(copies.from(peer), partition);

@@ -5,10 +5,7 @@ import io.takhin.common.model.TopicId;
 import io.takhin.common.net.BandwidthLimit;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogStore;
-import io.takhin.daemon.port.log.OfflineCause;
-import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
@@ -22,14 +19,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The node's partition logs, shared by its data groups. The partitions of one topic belong to several groups, which
@@ -170,7 +162,8 @@ public final class Replicas {
         deleted = DeletedTopics.NONE;
         for (var topic : topics) {
             if (isLive.test(topic.id()) && ending.contains(topic.id())) {
-                topic.partitions().forEach(id -> offline.fail(id, new IOException("its log was not opened at the start")));
+                topic.partitions()
+                        .forEach(id -> offline.fail(id, new IOException("its log was not opened at the start")));
                 ending.remove(topic.id());
             }
         }

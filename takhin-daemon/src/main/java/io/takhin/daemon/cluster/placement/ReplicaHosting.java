@@ -104,7 +104,8 @@ public final class ReplicaHosting {
         placed = Map.copyOf(done);
         if (groups.image().control().isPlaced()) {
             groups.replicas()
-                    .offline().retain(id -> groups.data().stream()
+                    .offline()
+                    .retain(id -> groups.data().stream()
                             .anyMatch(group -> group.machine().image().has(id)));
         }
     }

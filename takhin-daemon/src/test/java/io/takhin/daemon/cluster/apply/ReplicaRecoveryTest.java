@@ -174,7 +174,9 @@ class ReplicaRecoveryTest {
         // Then
         assertInstanceOf(Outcome.Unknown.class, refused, "it is committed, and this node can't say that it is written");
         assertInstanceOf(Outcome.Done.class, taken);
-        assertEquals("no space left on device", node.replicas.offline().problem(BROKEN).orElseThrow());
+        assertEquals(
+                "no space left on device",
+                node.replicas.offline().problem(BROKEN).orElseThrow());
         assertFalse(node.group.isWhole(), "the Raft log is needed for what the file lacks");
     }
 

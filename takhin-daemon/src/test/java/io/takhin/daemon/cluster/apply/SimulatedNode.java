@@ -172,7 +172,9 @@ final class SimulatedNode {
     @Override
     public String toString() {
         return "node " + id
-                + (isRunning() ? " " + groups + " offline " + replicas().offline().list() : " down");
+                + (isRunning()
+                        ? " " + groups + " offline " + replicas().offline().list()
+                        : " down");
     }
 
     /** An entry as this node takes it. */
