@@ -45,7 +45,6 @@ public final class LeaderBalancer {
     private final MetadataClient metadata;
     private final Supplier<NodeCondition> condition;
     private final Clock clock;
-    private final AtomicBoolean balancing = new AtomicBoolean();
 
     /** Used by the thread that balances. */
     private final ElectionRate elections = new ElectionRate();
@@ -64,18 +63,8 @@ public final class LeaderBalancer {
         this.clock = clock;
     }
 
-    /** Transfers the groups that another node should lead. Blocks meanwhile; a concurrent call returns immediately. */
+    /** Transfers the groups that another node should lead. Blocks meanwhile; one thread at a time calls it. */
     public void balance() {
-        if (balancing.compareAndSet(false, true)) {
-            try {
-                balanceAll();
-            } finally {
-                balancing.set(false);
-            }
-        }
-    }
-
-    private void balanceAll() {
         var now = metadata.control();
         var own = condition.get();
         boolean leaves = now.drained().contains(self()) || !canLead(own);

@@ -103,18 +103,7 @@ public record LeaderRequests(
     }
 
     private int member(String text) {
-        try {
-            int id = Integer.parseUnsignedInt(text);
-            return groups.metadata()
-                    .membership()
-                    .member(id)
-                    .orElseThrow(() -> new TakhinException(
-                            AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
-                                    .withHint("list the members with: takhin members")))
-                    .id();
-        } catch (NumberFormatException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "\"" + text + "\" is not a node id"), e);
-        }
+        return MemberArguments.member(groups.metadata().membership(), MemberArguments.id(text)).id();
     }
 
     private int other() {

@@ -62,7 +62,7 @@ record MembershipPlan(
      * Makes a listener a voter. It is removed for a moment, because Ratis does not give an existing listener a vote.
      */
     static MembershipPlan promote(Membership before, int id) {
-        var node = known(before, id);
+        var node = MemberArguments.member(before, id);
         if (before.votes(id)) {
             return new MembershipPlan("promote " + id, before, before, List.of(), List.of(), List.of());
         }
@@ -80,7 +80,7 @@ record MembershipPlan(
         if (ifExists && before.member(id).isEmpty()) {
             return new MembershipPlan("remove-server " + id, before, before, List.of(), List.of(), List.of());
         }
-        known(before, id);
+        MemberArguments.member(before, id);
         return new MembershipPlan(
                 "remove-server " + id,
                 before,
@@ -121,13 +121,6 @@ record MembershipPlan(
                                 .map(String::valueOf)
                                 .toList());
         return new MembershipPlan(what, before, before, steps, lines, joining);
-    }
-
-    private static NodeAddress known(Membership members, int id) {
-        return members.member(id)
-                .orElseThrow(() -> new TakhinException(
-                        AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
-                                .withHint("list the members with: takhin members")));
     }
 
     /** The ids of the voters that are removed. */

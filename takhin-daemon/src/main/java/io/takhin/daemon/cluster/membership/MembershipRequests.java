@@ -43,7 +43,7 @@ public record MembershipRequests(
 
     /** Adds a node. */
     public MembershipReply add(MembersAdd.Request request, Duration timeout) {
-        var node = new NodeAddress(id(request.id()), address(request.address()));
+        var node = new NodeAddress(MemberArguments.id(request.id()), MemberArguments.address(request.address()));
         return run(
                 before -> MembershipPlan.add(before, node, request.listener(), request.keepListener()),
                 new How(request.dryRun(), false, false),
@@ -52,13 +52,13 @@ public record MembershipRequests(
 
     /** Makes a listener a voter. */
     public MembershipReply promote(MembersPromote.Request request, Duration timeout) {
-        int id = id(request.id());
+        int id = MemberArguments.id(request.id());
         return run(before -> MembershipPlan.promote(before, id), new How(request.dryRun(), false, false), timeout);
     }
 
     /** Removes a node. */
     public MembershipReply remove(MembersRemove.Request request, Duration timeout) {
-        int id = id(request.id());
+        int id = MemberArguments.id(request.id());
         var how = new How(request.dryRun(), request.unsafeAllowQuorumLoss(), false);
         return run(before -> MembershipPlan.remove(before, id, Boolean.TRUE.equals(request.ifExists())), how, timeout);
     }
@@ -68,38 +68,9 @@ public record MembershipRequests(
         return run(
                 before -> MembershipPlan.setVoters(
                         before,
-                        request.ids().stream().map(word -> named(before, word)).toList()),
+                        request.ids().stream().map(word -> MemberArguments.named(before, word)).toList()),
                 new How(request.dryRun(), false, true),
                 timeout);
-    }
-
-    private static NodeAddress named(Membership members, String word) {
-        int at = word.indexOf('@');
-        if (at >= 0) {
-            return new NodeAddress(id(word.substring(0, at)), address(word.substring(at + 1)));
-        }
-        int id = id(word);
-        return members.member(id)
-                .orElseThrow(() -> new TakhinException(
-                        AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
-                                .withHint("add its address: " + id + "@HOST:PORT")));
-    }
-
-    private static int id(String text) {
-        try {
-            return Integer.parseUnsignedInt(text);
-        } catch (NumberFormatException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "\"" + text + "\" is not a node id"), e);
-        }
-    }
-
-    private static String address(String text) {
-        try {
-            return HostPort.parse(text).toString();
-        } catch (IllegalArgumentException e) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "\"" + text + "\" is not HOST:PORT: " + e.getMessage()), e);
-        }
     }
 
     private MembershipReply run(Function<Membership, MembershipPlan> planner, How how, Duration timeout) {

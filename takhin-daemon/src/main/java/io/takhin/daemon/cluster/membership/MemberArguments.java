@@ -1,0 +1,73 @@
+package io.takhin.daemon.cluster.membership;
+
+import io.takhin.common.admin.member.MembersAdd;
+import io.takhin.common.admin.member.MembersPromote;
+import io.takhin.common.admin.member.MembersRemove;
+import io.takhin.common.admin.member.MembersSetVoters;
+import io.takhin.common.admin.member.MembershipReply;
+import io.takhin.common.config.HostPort;
+import io.takhin.common.error.AdminError;
+import io.takhin.common.error.Applied;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.apply.Signals;
+import io.takhin.daemon.cluster.group.RaftGroupMember;
+import io.takhin.daemon.core.metadata.Membership;
+import io.takhin.daemon.core.metadata.MembershipChange;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.NodeAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** The arguments of operator requests that name members. Invalid ones cause a {@link TakhinException}. */
+final class MemberArguments {
+
+    private MemberArguments() {}
+
+    /** A node id, 0 or more. */
+    static int id(String text) {
+        try {
+            int id = Integer.parseInt(text);
+            if (id >= 0) {
+                return id;
+            }
+        } catch (NumberFormatException _) {
+            // The same error as for a negative number.
+        }
+        throw TakhinException.of(ErrorCode.USAGE, "\"" + text + "\" is not a node id");
+    }
+
+    static String address(String text) {
+        try {
+            return HostPort.parse(text).toString();
+        } catch (IllegalArgumentException e) {
+            throw new TakhinException(
+                    AdminError.of(ErrorCode.USAGE, "\"" + text + "\" is not HOST:PORT: " + e.getMessage()), e);
+        }
+    }
+
+    static NodeAddress member(Membership members, int id) {
+        return members.member(id)
+                .orElseThrow(() -> new TakhinException(
+                        AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
+                                .withHint("list the members with: takhin members")));
+    }
+
+    /** A member by its id, or any node as {@code ID@HOST:PORT}. */
+    static NodeAddress named(Membership members, String word) {
+        int at = word.indexOf('@');
+        if (at >= 0) {
+            return new NodeAddress(id(word.substring(0, at)), address(word.substring(at + 1)));
+        }
+        int id = id(word);
+        return members.member(id)
+                .orElseThrow(() -> new TakhinException(
+                        AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
+                                .withHint("add its address: " + id + "@HOST:PORT")));
+    }
+}
