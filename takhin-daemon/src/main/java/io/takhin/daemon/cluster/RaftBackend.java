@@ -1,5 +1,8 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.daemon.cluster.topic.MetadataChanges;
+import io.takhin.daemon.cluster.partition.PartitionAppends;
+
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
@@ -80,7 +83,9 @@ public final class RaftBackend implements Backend {
     private final PeerRegistry registry;
     private final Peers peers;
     private final RaftGroups groups;
-    private final TopicChanges changes;
+    private final MetadataChanges changes;
+    private final TopicChanges topics;
+    private final PartitionAppends appends;
     private final PartitionRequests requests;
     private final RemotePartitions elsewhere;
     private final PartitionViews views;
@@ -127,9 +132,11 @@ public final class RaftBackend implements Backend {
         this.member = new MemberTasks(options, ports, ids, groups, registry, peers);
         this.admin = new RaftAdmin(options, ids, groups, peers, member, ports.clock());
         var placement = new TopicPlacement(groups, member.locations(), ports.version());
-        this.changes = new TopicChanges(options, ports, groups, placement, member::groupsFor, member::capacityRefusal);
+        this.changes = new MetadataChanges(groups);
+        this.topics = new TopicChanges(options, ports, groups, changes, placement, member::groupsFor, member::capacityRefusal);
         var partitions = new PartitionLookup(groups, catchUp);
         this.elsewhere = new RemotePartitions(member.locations(), ids, peers);
+        this.appends = new PartitionAppends(partitions, elsewhere, ports);
         this.requests = new PartitionRequests(partitions, elsewhere, threads, ports);
         this.views = new PartitionViews(partitions, member.locations());
         this.status = new ClusterStatus(
@@ -195,17 +202,17 @@ public final class RaftBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<TopicState>> createTopic(NewTopic topic, ChangeOptions how) {
-        return open(() -> changes.create(topic, how));
+        return open(() -> topics.create(topic, how));
     }
 
     @Override
     public CompletableFuture<Outcome<TopicState>> addPartitions(String topic, NewPartitions wanted, ChangeOptions how) {
-        return open(() -> changes.addPartitions(topic, wanted, how));
+        return open(() -> topics.addPartitions(topic, wanted, how));
     }
 
     @Override
     public CompletableFuture<Outcome<TopicState>> alterConfigs(String topic, ConfigChange change, ChangeOptions how) {
-        return open(() -> changes.alter(topic, change, how));
+        return open(() -> topics.alter(topic, change, how));
     }
 
     @Override
@@ -226,7 +233,7 @@ public final class RaftBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions how) {
-        return open(() -> changes.delete(topic, how));
+        return open(() -> topics.delete(topic, how));
     }
 
     @Override
@@ -236,7 +243,7 @@ public final class RaftBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<Appended>> append(PartitionId partition, AppendRequest request) {
-        return open(() -> requests.append(partition, request));
+        return open(() -> appends.append(partition, request));
     }
 
     @Override

@@ -104,17 +104,17 @@ final class NextRelease {
                 case MetadataCommand.SkipProducerIds skip -> CommandReply.value(0, index);
                 """);
         change(
-                "io/takhin/daemon/cluster/topic/TopicChanges.java",
+                "io/takhin/daemon/cluster/topic/MetadataChanges.java",
                 "command(allocation, ChangeOptions.DEFAULT.timeout(), RaftGroupClient.UNKNOWN)",
                 """
-                (image().featureLevel() < NEXT
+                (groups.image().featureLevel() < NEXT
                         ? allocated(new MetadataCommand.AllocateProducerIds(count))
                         : allocated(new MetadataCommand.SkipProducerIds(7))
                                 .thenCompose(_ -> allocated(
                                         new MetadataCommand.AllocateProducerIds(count, "asked"))))
                 """.replace("NEXT", NEXT));
         change(
-                "io/takhin/daemon/cluster/topic/TopicChanges.java",
+                "io/takhin/daemon/cluster/topic/MetadataChanges.java",
                 "    public CompletableFuture<Outcome<ProducerIdBlock>> allocate(int count) {",
                 """
                 private CompletableFuture<Outcome<CommandReply>> allocated(MetadataCommand command) {

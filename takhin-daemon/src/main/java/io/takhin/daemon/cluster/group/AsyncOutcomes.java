@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.group;
 
+import io.takhin.daemon.core.Rejection;
+
 import io.takhin.daemon.core.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -15,7 +17,17 @@ public final class AsyncOutcomes {
         return outcome.<R, CompletableFuture<Outcome<R>>>fold(step, CompletableFuture::completedFuture);
     }
 
-    /** The same as a function for {@link CompletableFuture#thenCompose}. */
+    /** A step that is refused at once. */
+    public static <T> CompletableFuture<Outcome<T>> refused(Rejection rejection) {
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
+    }
+
+    /** A step that is refused at once. */
+    public static <T> CompletableFuture<Outcome<T>> refused(Rejection.Reason reason, String message) {
+        return refused(new Rejection(reason, message));
+    }
+
+    /** Like {@link #then}, as a function for {@link CompletableFuture#thenCompose}. */
     public static <T, R> Function<Outcome<T>, CompletableFuture<Outcome<R>>> whenDone(
             Function<? super T, CompletableFuture<Outcome<R>>> step) {
         return outcome -> then(outcome, step);

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.group;
 
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 
 import io.takhin.common.model.PartitionId;
@@ -96,21 +98,17 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             var log = replicas.online(item.partition())
                     .filter(_ -> machine().image().has(item.partition()));
             return log.isEmpty()
-                    ? rejected(new Rejection(Reason.NOT_READY, "partition " + item.partition() + " is not open"))
+                    ? refused(new Rejection(Reason.NOT_READY, "partition " + item.partition() + " is not open"))
                     : switch (log.get().validate(item.batches(), item.origin())) {
                         case Outcome.Done<Validated>(var batches) ->
                             appendInOrder(item.partition(), batches).thenApply(outcome -> outcome.map(AppendReply::of));
-                        case Outcome.Rejected<Validated>(var rejection) -> rejected(rejection);
+                        case Outcome.Rejected<Validated>(var rejection) -> refused(rejection);
                         case Outcome.Unknown<Validated>(var message) ->
                             CompletableFuture.completedFuture(new Outcome.Unknown<>(message));
                     };
         } catch (IOException | RuntimeException e) {
-            return rejected(new Rejection(Reason.INVALID_REQUEST, "not an append: " + e.getMessage()));
+            return refused(new Rejection(Reason.INVALID_REQUEST, "not an append: " + e.getMessage()));
         }
-    }
-
-    private static CompletableFuture<Outcome<byte[]>> rejected(Rejection rejection) {
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
     }
 
     /** Proposes validated batches, unless they may have overtaken earlier ones of their producer. */

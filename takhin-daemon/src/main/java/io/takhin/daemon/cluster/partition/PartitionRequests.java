@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.partition;
 
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
@@ -48,7 +50,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Requests to a single partition: append, read, offset lookup, trim. */
+/** Requests to a single partition: read, offset lookup, trim. Thread-safe. */
 public final class PartitionRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRequests.class);
@@ -60,10 +62,6 @@ public final class PartitionRequests {
     private final NodeThreads threads;
     private final TopicConfigRules rules;
     private final FaultHandler faults;
-    private final FreeSpaceGuard space;
-    private final Clock clock;
-    /** The number of appends that are being forwarded. */
-    private final AtomicInteger forwarding = new AtomicInteger();
 
     /** Serves the partitions that {@code partitions} finds. */
     public PartitionRequests(
@@ -73,8 +71,6 @@ public final class PartitionRequests {
         this.threads = threads;
         this.rules = ports.rules();
         this.faults = ports.faults();
-        this.space = ports.space();
-        this.clock = ports.clock();
     }
 
     /** Serves a request here, or through the leader if this node has no replica of the partition. */
@@ -88,87 +84,6 @@ public final class PartitionRequests {
                 assigned -> partitions.isHere(id, assigned)
                         ? then(partitions.open(id, assigned), here)
                         : elsewhere.ask(id, assigned.number(), question.get(), read));
-    }
-
-    public CompletableFuture<Outcome<Appended>> append(PartitionId id, AppendRequest request) {
-        return then(
-                partitions.assigned(id),
-                assigned -> request.leaderOnly() || partitions.isHere(id, assigned)
-                        ? then(
-                                partitions.open(id, assigned),
-                                open -> request.leaderOnly()
-                                        ? open.group().leaderWait().awaited(append(id, open, request))
-                                        : append(id, open, request))
-                        : forward(
-                                new AppendEntry.Item(id, request.origin(), request.batches()),
-                                FeatureLevel.APPEND_ORIGINS,
-                                elsewhere.client(assigned.number())));
-    }
-
-    private CompletableFuture<Outcome<Appended>> append(
-            PartitionId id, PartitionLookup.Open open, AppendRequest request) {
-        if (request.batches().remaining() > RaftSettings.APPEND_BYTES_MAX) {
-            return refused(new Rejection(
-                    Reason.RECORD_TOO_LARGE,
-                    request.batches().remaining() + " bytes in one request exceed the limit of "
-                            + RaftSettings.APPEND_BYTES_MAX));
-        }
-        var group = open.group();
-        if (request.leaderOnly() && !group.leads() && !group.takesOver()) {
-            return refused(new Rejection(Reason.NOT_LEADER, "this node does not lead partition " + id));
-        }
-        var full = space.refusal();
-        if (full.isPresent() && group.leads()) {
-            return refused(full.get());
-        }
-        try {
-            return then(
-                    open.log().validate(request.batches(), request.origin()),
-                    batches -> propose(id, open.group(), batches, request.leaderOnly()));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    /**
-     * Uses the local proposer on the leader; other nodes forward to the leader. Forwarded appends are sent again during
-     * an election, so that later ones can overtake them.
-     */
-    private CompletableFuture<Outcome<Appended>> propose(
-            PartitionId id, DataGroupMember group, Validated batches, boolean leaderOnly) {
-        if (leaderOnly) {
-            return group.appendInOrder(id, batches);
-        }
-        boolean leads = group.leads();
-        if (leads && forwarding.get() == 0) {
-            // The proposer refuses requests if this node's leadership has just ended.
-            return group.append(id, batches);
-        }
-        var answer = leads
-                ? group.appendInOrder(id, batches)
-                : forward(
-                        new AppendEntry.Item(id, batches.origin(), batches.batches()),
-                        group.machine().image().featureLevel(),
-                        group.client());
-        return answer.thenApply(outcome -> group.hasNewLeader(TIMEOUT) ? refusedForNow(outcome) : outcome);
-    }
-
-    private CompletableFuture<Outcome<Appended>> forward(
-            AppendEntry.Item item, int featureLevel, RaftGroupClient client) {
-        var entry = new AppendEntry(clock.millis(), List.of(item)).toBytes(featureLevel);
-        forwarding.incrementAndGet();
-        return client.send(entry, TIMEOUT)
-                .whenComplete((_, _) -> forwarding.decrementAndGet())
-                .thenApply(outcome -> outcome.flatMap(
-                        reply -> AppendReply.read(ByteBuffer.wrap(reply), 1).getFirst()));
-    }
-
-    /** An append that has overtaken others succeeds when the caller sends all of them again. */
-    private static Outcome<Appended> refusedForNow(Outcome<Appended> outcome) {
-        return outcome instanceof Outcome.Rejected<Appended>(var rejection)
-                        && rejection.reason() == Reason.OUT_OF_ORDER_SEQUENCE
-                ? Outcome.reject(Reason.NOT_READY, "earlier batches may be missing: " + rejection.message())
-                : outcome;
     }
 
     public CompletableFuture<Outcome<ReadResult>> read(PartitionId id, ReadRequest request) {
@@ -327,9 +242,5 @@ public final class PartitionRequests {
             case DISK_FULL, OTHER ->
                 LOG.atWarn().addKeyValue("part", what).setCause(failure).log("A read failed; it can be repeated");
         }
-    }
-
-    private static <T> CompletableFuture<Outcome<T>> refused(Rejection rejection) {
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
     }
 }

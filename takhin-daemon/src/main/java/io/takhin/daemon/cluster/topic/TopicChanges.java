@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.topic;
 
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
@@ -48,7 +50,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Metadata changes, submitted on any node. Checks that depend on the node (configs, number of replicas) are made here
+ * Changes of topics, submitted on any node. Checks that depend on the node (configs, number of replicas) are made here
  * against the newest image; all others are part of the leader's decision. Then the data groups are updated. A lost
  * answer is an unknown outcome.
  */
@@ -56,6 +58,7 @@ public final class TopicChanges {
 
     private final RaftOptions options;
     private final RaftGroups groups;
+    private final MetadataChanges metadata;
     private final TopicPlacement placement;
     private final TopicConfigRules rules;
     private final Clock clock;
@@ -80,6 +83,7 @@ public final class TopicChanges {
             RaftOptions options,
             RaftPorts ports,
             RaftGroups groups,
+            MetadataChanges metadata,
             TopicPlacement placement,
             IntFunction<Outcome<List<DataGroupPlacement>>> groupsFor,
             Capacity capacity) {
@@ -88,6 +92,7 @@ public final class TopicChanges {
         this.space = ports.space();
         this.options = options;
         this.groups = groups;
+        this.metadata = metadata;
         this.placement = placement;
         this.rules = ports.rules();
         this.clock = ports.clock();
@@ -137,12 +142,12 @@ public final class TopicChanges {
         if (voters() <= PlacementMachine.REPLICAS && !image().control().isPlaced()) {
             return CompletableFuture.completedFuture(Outcome.done(true));
         }
-        return refresh(how.timeout())
+        return metadata.refresh(how.timeout())
                 .thenCompose(whenDone(_ -> then(groupsFor.apply(replicas), added -> {
                     if (added.isEmpty() || how.dryRun()) {
                         return CompletableFuture.completedFuture(Outcome.done(true));
                     }
-                    return command(new MetadataCommand.PlaceGroups(added), how.timeout(), RaftGroupClient.UNKNOWN)
+                    return metadata.command(new MetadataCommand.PlaceGroups(added), how.timeout(), RaftGroupClient.UNKNOWN)
                             .thenCompose(outcome -> outcome instanceof Outcome.Rejected<CommandReply>(var rejection)
                                             && rejection.reason() == Reason.CHANGE_UNDER_WAY
                                     // Another request has added groups first.
@@ -153,7 +158,7 @@ public final class TopicChanges {
 
     /** The outcome of a creation that was refused after a lost answer, possibly because of its own result. */
     private CompletableFuture<Outcome<CommandReply>> created(TopicId id, CommandReply reply) {
-        return applied(reply)
+        return metadata.applied(reply)
                 .thenApply(_ -> image().topic(id)
                         .map(topic -> Outcome.done(new CommandReply(null, topic, 0, reply.index())))
                         .orElseGet(reply::outcome));
@@ -197,45 +202,16 @@ public final class TopicChanges {
                 how);
     }
 
-    public CompletableFuture<Outcome<ClusterControl>> alterNode(String node, ConfigChange change, ChangeOptions how) {
-        return ofCluster(
-                new MetadataCommand.AlterNodeConfigs(node, change.set(), change.remove()), MetadataImage::control, how);
-    }
-
-    public CompletableFuture<Outcome<ClusterControl>> reassign(int group, Reassignment wanted, ChangeOptions how) {
-        return ofCluster(new MetadataCommand.ReassignGroup(group, wanted), MetadataImage::control, how);
-    }
-
-    public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions how) {
-        return ofCluster(new MetadataCommand.ChangeSecurity(change, SaltSecret.draw()), MetadataImage::security, how);
-    }
-
-    /** Proposes a command that concerns no topic, or only checks it in a dry run. */
-    private <T> CompletableFuture<Outcome<T>> ofCluster(
-            MetadataCommand command, Function<MetadataImage, T> result, ChangeOptions how) {
-        if (how.dryRun()) {
-            return CompletableFuture.completedFuture(
-                    switch (MetadataMachine.decide(image(), command)) {
-                        case Decision.Accepted(var events) -> Outcome.done(result.apply(image().with(events)));
-                        case Decision.Rejected(var rejection) -> new Outcome.Rejected<>(rejection);
-                    });
-        }
-        return within(
-                how.timeout(),
-                command(command, how.timeout(), RaftGroupClient.UNKNOWN)
-                        .thenApply(outcome -> outcome.map(_ -> result.apply(image()))));
-    }
-
     public CompletableFuture<Outcome<TopicState>> delete(String name, ChangeOptions how) {
         if (how.dryRun()) {
-            return refresh(how.timeout()).thenApply(now -> now.flatMap(image -> image.existing(name)));
+            return metadata.refresh(how.timeout()).thenApply(now -> now.flatMap(image -> image.existing(name)));
         }
-        return within(
+        return MetadataChanges.within(
                 how.timeout(), groups.metadata().client().barrier(how.timeout()).thenCompose(whenDone(_ -> {
                     var image = image();
                     return then(
                             image.existing(name).map(topic -> new MetadataCommand.DeleteTopic(topic.id())),
-                            command -> command(
+                            command -> metadata.command(
                                             command,
                                             how.timeout(),
                                             (reply, refusal) -> CompletableFuture.completedFuture(
@@ -262,19 +238,6 @@ public final class TopicChanges {
                 .thenApply(outcome -> outcome.map(_ -> topic));
     }
 
-    public CompletableFuture<Outcome<ProducerIdBlock>> allocate(int count) {
-        var allocation = new MetadataCommand.AllocateProducerIds(count);
-        return within(
-                ChangeOptions.DEFAULT.timeout(),
-                command(allocation, ChangeOptions.DEFAULT.timeout(), RaftGroupClient.UNKNOWN)
-                        .thenApply(outcome -> outcome.map(reply -> new ProducerIdBlock(reply.value(), count))));
-    }
-
-    /** The metadata, including everything that was committed before the call. */
-    public CompletableFuture<Outcome<MetadataImage>> refresh(Duration timeout) {
-        return groups.metadata().client().barrier(timeout).thenApply(ready -> ready.map(_ -> image()));
-    }
-
     private CompletableFuture<Outcome<TopicState>> run(
             Function<MetadataImage, Outcome<MetadataCommand>> judge,
             Function<MetadataImage, Optional<TopicState>> result,
@@ -288,25 +251,16 @@ public final class TopicChanges {
             Function<MetadataImage, Optional<TopicState>> result,
             ChangeOptions how,
             RaftGroupClient.RefusedAgain refusedAgain) {
-        return within(
+        return MetadataChanges.within(
                 how.timeout(),
                 groups.metadata()
                         .client()
                         .barrier(how.timeout())
                         .thenApply(ready -> ready.flatMap(_ -> judge.apply(image())))
                         .thenCompose(whenDone(command -> how.dryRun()
-                                ? CompletableFuture.completedFuture(decide(command, result))
-                                : command(command, how.timeout(), refusedAgain)
+                                ? CompletableFuture.completedFuture(metadata.dryRun(command).map(after -> result.apply(after).orElseThrow()))
+                                : metadata.command(command, how.timeout(), refusedAgain)
                                         .thenCompose(whenDone(reply -> placed(reply, how))))));
-    }
-
-    private Outcome<TopicState> decide(MetadataCommand command, Function<MetadataImage, Optional<TopicState>> result) {
-        var image = image();
-        return switch (MetadataMachine.decide(image, command)) {
-            case Decision.Accepted(var events) ->
-                Outcome.done(result.apply(image.with(events)).orElseThrow());
-            case Decision.Rejected(var rejection) -> new Outcome.Rejected<>(rejection);
-        };
     }
 
     private CompletableFuture<Outcome<TopicState>> placed(CommandReply reply, ChangeOptions how) {
@@ -315,20 +269,6 @@ public final class TopicChanges {
             return CompletableFuture.failedFuture(new IllegalStateException("changed no topic"));
         }
         return placement.place(topic, reply.index(), how.timeout()).thenApply(outcome -> outcome.map(_ -> topic));
-    }
-
-    /** Proposes a command; completes when this node has applied it as well. */
-    private CompletableFuture<Outcome<CommandReply>> command(
-            MetadataCommand command, Duration timeout, RaftGroupClient.RefusedAgain refusedAgain) {
-        return groups.metadata()
-                .client()
-                .command(MetadataGroup.toBytes(command), timeout, refusedAgain)
-                .thenCompose(whenDone(reply -> applied(reply).thenApply(_ -> Outcome.done(reply))));
-    }
-
-    /** Completes when this node has applied the entry of a reply. */
-    private CompletableFuture<Void> applied(CommandReply reply) {
-        return groups.metadata().states().appliedIndex().reached(reply.index());
     }
 
     /** Why a topic's configs are invalid; its largest batch must fit into one entry of the Raft log. */
@@ -348,16 +288,5 @@ public final class TopicChanges {
 
     private int voters() {
         return groups.metadata().voters().size();
-    }
-
-    private static <T> CompletableFuture<Outcome<T>> within(Duration timeout, CompletableFuture<Outcome<T>> answer) {
-        return answer.completeOnTimeout(
-                new Outcome.Unknown<>("no answer within " + timeout.toMillis() + " ms"),
-                timeout.toMillis(),
-                TimeUnit.MILLISECONDS);
-    }
-
-    private static <T> CompletableFuture<Outcome<T>> refused(Reason reason, String message) {
-        return CompletableFuture.completedFuture(Outcome.reject(reason, message));
     }
 }

@@ -1,4 +1,4 @@
-/** Changes of topics, and the placement of their partitions in data groups. */
+/** Changes of the metadata, and the placement of topics' partitions in data groups. */
 @NullMarked
 package io.takhin.daemon.cluster.topic;
 

@@ -1,0 +1,154 @@
+package io.takhin.daemon.cluster.partition;
+
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.apply.PartitionQuestion;
+import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.RaftGroupClient;
+import io.takhin.daemon.cluster.node.NodeThreads;
+import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.AppendEntry;
+import io.takhin.daemon.core.replica.AppendReply;
+import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.AppendRequest;
+import io.takhin.daemon.port.log.OfflineCause;
+import io.takhin.daemon.port.log.OffsetAt;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.port.log.PartitionStatus;
+import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.port.log.ReplicaLog.Validated;
+import io.takhin.daemon.port.log.TopicConfigRules;
+import io.takhin.raft.group.RaftSettings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Validates appends, and proposes them if this node leads; otherwise it forwards them to the leader. Thread-safe. */
+public final class PartitionAppends {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final PartitionLookup partitions;
+    private final RemotePartitions elsewhere;
+    private final FreeSpaceGuard space;
+    private final Clock clock;
+    /** The number of appends that are being forwarded. */
+    private final AtomicInteger forwarding = new AtomicInteger();
+
+    /** Appends to the partitions that {@code partitions} finds. */
+    public PartitionAppends(PartitionLookup partitions, RemotePartitions elsewhere, RaftPorts ports) {
+        this.partitions = partitions;
+        this.elsewhere = elsewhere;
+        this.space = ports.space();
+        this.clock = ports.clock();
+    }
+
+    /** Completes when a majority has the batches on disk and the leader has applied them. */
+    public CompletableFuture<Outcome<Appended>> append(PartitionId id, AppendRequest request) {
+        return then(
+                partitions.assigned(id),
+                assigned -> request.leaderOnly() || partitions.isHere(id, assigned)
+                        ? then(
+                                partitions.open(id, assigned),
+                                open -> request.leaderOnly()
+                                        ? open.group().leaderWait().awaited(append(id, open, request))
+                                        : append(id, open, request))
+                        : forward(
+                                new AppendEntry.Item(id, request.origin(), request.batches()),
+                                FeatureLevel.APPEND_ORIGINS,
+                                elsewhere.client(assigned.number())));
+    }
+
+    private CompletableFuture<Outcome<Appended>> append(
+            PartitionId id, PartitionLookup.Open open, AppendRequest request) {
+        if (request.batches().remaining() > RaftSettings.APPEND_BYTES_MAX) {
+            return refused(new Rejection(
+                    Reason.RECORD_TOO_LARGE,
+                    request.batches().remaining() + " bytes in one request exceed the limit of "
+                            + RaftSettings.APPEND_BYTES_MAX));
+        }
+        var group = open.group();
+        if (request.leaderOnly() && !group.leads() && !group.takesOver()) {
+            return refused(new Rejection(Reason.NOT_LEADER, "this node does not lead partition " + id));
+        }
+        var full = space.refusal();
+        if (full.isPresent() && group.leads()) {
+            return refused(full.get());
+        }
+        try {
+            return then(
+                    open.log().validate(request.batches(), request.origin()),
+                    batches -> propose(id, open.group(), batches, request.leaderOnly()));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Uses the local proposer on the leader; other nodes forward to the leader. Forwarded appends are sent again during
+     * an election, so that later ones can overtake them.
+     */
+    private CompletableFuture<Outcome<Appended>> propose(
+            PartitionId id, DataGroupMember group, Validated batches, boolean leaderOnly) {
+        if (leaderOnly) {
+            return group.appendInOrder(id, batches);
+        }
+        boolean leads = group.leads();
+        if (leads && forwarding.get() == 0) {
+            // The proposer refuses requests if this node's leadership has just ended.
+            return group.append(id, batches);
+        }
+        var answer = leads
+                ? group.appendInOrder(id, batches)
+                : forward(
+                        new AppendEntry.Item(id, batches.origin(), batches.batches()),
+                        group.machine().image().featureLevel(),
+                        group.client());
+        return answer.thenApply(outcome -> group.hasNewLeader(TIMEOUT) ? refusedForNow(outcome) : outcome);
+    }
+
+    private CompletableFuture<Outcome<Appended>> forward(
+            AppendEntry.Item item, int featureLevel, RaftGroupClient client) {
+        var entry = new AppendEntry(clock.millis(), List.of(item)).toBytes(featureLevel);
+        forwarding.incrementAndGet();
+        return client.send(entry, TIMEOUT)
+                .whenComplete((_, _) -> forwarding.decrementAndGet())
+                .thenApply(outcome -> outcome.flatMap(
+                        reply -> AppendReply.read(ByteBuffer.wrap(reply), 1).getFirst()));
+    }
+
+    /** An append that has overtaken others succeeds when the caller sends all of them again. */
+    private static Outcome<Appended> refusedForNow(Outcome<Appended> outcome) {
+        return outcome instanceof Outcome.Rejected<Appended>(var rejection)
+                        && rejection.reason() == Reason.OUT_OF_ORDER_SEQUENCE
+                ? Outcome.reject(Reason.NOT_READY, "earlier batches may be missing: " + rejection.message())
+                : outcome;
+    }
+}

@@ -1,0 +1,123 @@
+package io.takhin.daemon.cluster.topic;
+
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
+
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.apply.MetadataGroup;
+import io.takhin.daemon.cluster.group.RaftGroupClient;
+import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.Decision;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.core.metadata.PlacementMachine;
+import io.takhin.daemon.core.metadata.Reassignment;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.security.SecurityChange;
+import io.takhin.daemon.core.security.SecurityState;
+import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.ConfigChange;
+import io.takhin.daemon.port.IdSource;
+import io.takhin.daemon.port.NewPartitions;
+import io.takhin.daemon.port.NewTopic;
+import io.takhin.daemon.port.PartitionCapacity;
+import io.takhin.daemon.port.ProducerIdBlock;
+import io.takhin.daemon.port.SaltSecret;
+import io.takhin.daemon.port.log.TopicConfigRules;
+import io.takhin.raft.group.RaftSettings;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Proposes commands to the metadata group from any node; {@link TopicChanges} adds what topics need. A lost answer is an
+ * unknown outcome. Thread-safe; does not block.
+ */
+public record MetadataChanges(RaftGroups groups) {
+
+    public CompletableFuture<Outcome<ClusterControl>> alterNode(String node, ConfigChange change, ChangeOptions how) {
+        return ofCluster(
+                new MetadataCommand.AlterNodeConfigs(node, change.set(), change.remove()), MetadataImage::control, how);
+    }
+
+    public CompletableFuture<Outcome<ClusterControl>> reassign(int group, Reassignment wanted, ChangeOptions how) {
+        return ofCluster(new MetadataCommand.ReassignGroup(group, wanted), MetadataImage::control, how);
+    }
+
+    public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions how) {
+        return ofCluster(new MetadataCommand.ChangeSecurity(change, SaltSecret.draw()), MetadataImage::security, how);
+    }
+
+    /** Proposes a command that concerns no topic, or only checks it in a dry run. */
+    private <T> CompletableFuture<Outcome<T>> ofCluster(
+            MetadataCommand command, Function<MetadataImage, T> result, ChangeOptions how) {
+        if (how.dryRun()) {
+            return CompletableFuture.completedFuture(dryRun(command).map(result));
+        }
+        return within(
+                how.timeout(),
+                command(command, how.timeout(), RaftGroupClient.UNKNOWN)
+                        .thenApply(outcome -> outcome.map(_ -> result.apply(groups.image()))));
+    }
+
+    public CompletableFuture<Outcome<ProducerIdBlock>> allocate(int count) {
+        var allocation = new MetadataCommand.AllocateProducerIds(count);
+        return within(
+                ChangeOptions.DEFAULT.timeout(),
+                command(allocation, ChangeOptions.DEFAULT.timeout(), RaftGroupClient.UNKNOWN)
+                        .thenApply(outcome -> outcome.map(reply -> new ProducerIdBlock(reply.value(), count))));
+    }
+
+    /** The metadata, including everything that was committed before the call. */
+    public CompletableFuture<Outcome<MetadataImage>> refresh(Duration timeout) {
+        return groups.metadata().client().barrier(timeout).thenApply(ready -> ready.map(_ -> groups.image()));
+    }
+
+    /** The metadata as it would be after a command. */
+    Outcome<MetadataImage> dryRun(MetadataCommand command) {
+        var image = groups.image();
+        return switch (MetadataMachine.decide(image, command)) {
+            case Decision.Accepted(var events) -> Outcome.done(image.with(events));
+            case Decision.Rejected(var rejection) -> new Outcome.Rejected<>(rejection);
+        };
+    }
+
+    /** Proposes a command; completes when this node has applied it as well. */
+    CompletableFuture<Outcome<CommandReply>> command(
+            MetadataCommand command, Duration timeout, RaftGroupClient.RefusedAgain refusedAgain) {
+        return groups.metadata()
+                .client()
+                .command(MetadataGroup.toBytes(command), timeout, refusedAgain)
+                .thenCompose(whenDone(reply -> applied(reply).thenApply(_ -> Outcome.done(reply))));
+    }
+
+    /** Completes when this node has applied the entry of a reply. */
+    CompletableFuture<Void> applied(CommandReply reply) {
+        return groups.metadata().states().appliedIndex().reached(reply.index());
+    }
+
+    static <T> CompletableFuture<Outcome<T>> within(Duration timeout, CompletableFuture<Outcome<T>> answer) {
+        return answer.completeOnTimeout(
+                new Outcome.Unknown<>("no answer within " + timeout.toMillis() + " ms"),
+                timeout.toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+}
