@@ -14,7 +14,6 @@ import io.takhin.cli.output.ShortNumbers;
 import io.takhin.cli.output.View;
 import io.takhin.cli.progress.ProgressBar;
 import io.takhin.common.config.DataSize;
-import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,11 +113,6 @@ public record CheckPerfCommand(Clients clients) implements Command {
             }
             topic.close();
             return result(load, run.sent(), summary, invocation.get(P99), topic);
-        } catch (TakhinException e) {
-            if (Thread.interrupted()) {
-                throw (InterruptedException) new InterruptedException().initCause(e);
-            }
-            throw e;
         }
     }
 

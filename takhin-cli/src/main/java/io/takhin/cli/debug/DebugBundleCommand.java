@@ -97,11 +97,6 @@ public record DebugBundleCommand(Clients clients) implements Command {
     private Collection collect(Invocation invocation) throws IOException, InterruptedException {
         try (var nodes = new NodeClients(clients, invocation.globals())) {
             return Collection.of(invocation, nodes, invocation.globals().timeoutOrDefault());
-        } catch (TakhinException e) {
-            if (Thread.interrupted()) {
-                throw (InterruptedException) new InterruptedException().initCause(e);
-            }
-            throw e;
         }
     }
 

@@ -81,11 +81,6 @@ public record TopCommand(Clients clients, Supplier<TerminalLease> terminals) imp
             } else {
                 live(invocation, nodes, settings, first);
             }
-        } catch (TakhinException e) {
-            if (Thread.interrupted()) {
-                throw (InterruptedException) new InterruptedException().initCause(e);
-            }
-            throw e;
         }
     }
 
