@@ -17,7 +17,6 @@ import io.takhin.cli.probe.NodeClients;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.admin.metrics.NodeMetrics;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -130,8 +129,8 @@ public record BackupStatusCommand(Clients clients) implements Command {
                     .flatMap(node -> Optional.ofNullable(node.backup()).stream())
                     .toList();
             if (backups.isEmpty()) {
-                throw new TakhinException(AdminError.of(ErrorCode.NOT_FOUND, "no node stores a backup")
-                        .withHint("set backup.url in the configuration of all nodes"));
+                throw TakhinException.of(ErrorCode.NOT_FOUND, "no node stores a backup")
+                        .withHint("set backup.url in the configuration of all nodes");
             }
             long untilMs =
                     backups.stream().mapToLong(BackupMetrics::untilMs).min().orElse(0);

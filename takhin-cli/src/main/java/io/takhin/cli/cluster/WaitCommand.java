@@ -12,7 +12,6 @@ import io.takhin.cli.output.View;
 import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.stream.WatchRequest;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -135,8 +134,8 @@ public record WaitCommand(Clients clients) implements Command {
 
     private static TakhinException tooLate(String condition, Invocation invocation, String observed) {
         var time = Text.duration(invocation.globals().timeoutOrDefault());
-        return new TakhinException(
-                AdminError.of(ErrorCode.DEADLINE, condition + " timed out after " + time + "; last state: " + observed)
-                        .withHint("raise --timeout, or see: takhin health"));
+        return TakhinException.of(
+                        ErrorCode.DEADLINE, condition + " timed out after " + time + "; last state: " + observed)
+                .withHint("raise --timeout, or see: takhin health");
     }
 }

@@ -11,7 +11,6 @@ import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderShow.GroupLeader;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -64,8 +63,8 @@ public record LeaderCommand(Clients clients, boolean bare) implements Command {
             invocation.print(BARE, reply);
         }
         if (reply.leader() == null) {
-            throw new TakhinException(AdminError.of(ErrorCode.NO_LEADER, "the metadata group has no leader")
-                    .withHint("see: takhin health"));
+            throw TakhinException.of(ErrorCode.NO_LEADER, "the metadata group has no leader")
+                    .withHint("see: takhin health");
         }
     }
 }

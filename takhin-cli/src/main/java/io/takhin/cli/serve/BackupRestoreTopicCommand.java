@@ -22,7 +22,6 @@ import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.backup.BackupInput;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -92,11 +91,11 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                 var client = clients.open(invocation.globals())) {
             var state = source.state(invocation);
             var saved = topic(state, invocation.get(TOPIC))
-                    .orElseThrow(() -> new TakhinException(AdminError.of(
+                    .orElseThrow(() -> TakhinException.of(
                                     ErrorCode.NOT_FOUND,
                                     "the backup has no topic " + invocation.get(TOPIC) + " at "
                                             + Text.time(state.timeMs()))
-                            .withHint("list its topics with takhin backup list URL --topics")));
+                            .withHint("list its topics with takhin backup list URL --topics"));
             var name = invocation.get(AS).orElse(saved.name());
             create(invocation, client, saved, name, true);
             var read = new Verified(saved);

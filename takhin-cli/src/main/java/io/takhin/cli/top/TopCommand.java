@@ -12,7 +12,6 @@ import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.probe.NodeClients;
 import io.takhin.cli.terminal.TerminalLease;
 import io.takhin.common.Pause;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -90,10 +89,10 @@ public record TopCommand(Clients clients, Supplier<TerminalLease> terminals) imp
                 && console.attached().out()
                 && !console.env().getOrDefault("TERM", "dumb").equals("dumb");
         if (!capable || (form != OutputForm.TABLE && form != OutputForm.WIDE)) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.USAGE,
                             capable ? "the live view supports only -o table" : "the live view needs a terminal")
-                    .withHint("add --once"));
+                    .withHint("add --once");
         }
     }
 

@@ -56,9 +56,9 @@ public final class BackupStore {
                     "there is no backup of cluster " + clusterId.get() + ", but of " + String.join(", ", found));
         }
         if (clusterId.isEmpty() && found.size() > 1) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.USAGE, "there are backups of several clusters: " + String.join(", ", found))
-                            .withHint("name one with --cluster"));
+            throw TakhinException.of(
+                            ErrorCode.USAGE, "there are backups of several clusters: " + String.join(", ", found))
+                    .withHint("name one with --cluster");
         }
         return new BackupStore(store, clusterId.orElseGet(found::getFirst), secret);
     }
@@ -138,14 +138,13 @@ public final class BackupStore {
             try {
                 int found = RecordJson.read(bytes, Versioned.class, RecordJson.Unknown.IGNORE).version;
                 if (found > version) {
-                    throw new TakhinException(
-                            AdminError.of(ErrorCode.BAD_DATA, "unsupported version " + found + " of the backup format")
-                                    .withHint("use the release of takhin that stored it, or a newer one"));
+                    throw TakhinException.of(
+                                    ErrorCode.BAD_DATA, "unsupported version " + found + " of the backup format")
+                            .withHint("use the release of takhin that stored it, or a newer one");
                 }
                 return RecordJson.read(bytes, type, RecordJson.Unknown.IGNORE);
             } catch (JsonFormatException e) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.BAD_DATA, "damaged object in the backup: " + e.getMessage()), e);
+                throw TakhinException.of(ErrorCode.BAD_DATA, "damaged object in the backup: " + e.getMessage(), e);
             }
         });
     }

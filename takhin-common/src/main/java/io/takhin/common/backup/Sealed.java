@@ -1,6 +1,5 @@
 package io.takhin.common.backup;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.nio.ByteBuffer;
@@ -119,8 +118,7 @@ public final class Sealed {
                 cipher.doFinal(in, out);
                 return out.flip();
             } catch (GeneralSecurityException e) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.BAD_DATA, "damaged object in the backup: it can't be decrypted"), e);
+                throw TakhinException.of(ErrorCode.BAD_DATA, "damaged object in the backup: it can't be decrypted", e);
             }
         }
         throw TakhinException.of(ErrorCode.BAD_DATA, "damaged object in the backup: it is truncated");

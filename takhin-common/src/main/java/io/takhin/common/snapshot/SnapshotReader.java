@@ -1,12 +1,12 @@
 package io.takhin.common.snapshot;
 
 import io.takhin.common.admin.stream.Frame;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads snapshot files and verifies every checksum. Corruption is reported as a {@link TakhinException} with BAD_DATA
@@ -128,7 +129,7 @@ public final class SnapshotReader implements SnapshotInput {
             }
             position += Integer.BYTES + size(frame.get());
             return frame.get();
-        } catch (java.io.EOFException e) {
+        } catch (EOFException e) {
             throw damaged("the file is truncated", e);
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).startsWith("invalid frame")) {
@@ -161,9 +162,8 @@ public final class SnapshotReader implements SnapshotInput {
         }
     }
 
-    private TakhinException damaged(String what, @org.jspecify.annotations.Nullable Exception cause) {
-        var error = AdminError.of(
-                ErrorCode.BAD_DATA, "the snapshot is corrupt after " + bytes + " bytes of batches: " + what);
-        return cause == null ? new TakhinException(error) : new TakhinException(error, cause);
+    private TakhinException damaged(String what, @Nullable Exception cause) {
+        return TakhinException.of(
+                ErrorCode.BAD_DATA, "the snapshot is corrupt after " + bytes + " bytes of batches: " + what, cause);
     }
 }
