@@ -176,7 +176,7 @@ sealed interface Condition {
             case "in-sync" -> new InSync();
             case "members=" -> new Members(Values.positive(value));
             case "topic=" -> new Topic(Values.topic(value));
-            case "caught-up=" -> new CaughtUp(String.valueOf(Values.count(value)));
+            case "caught-up=" -> new CaughtUp(Values.nodeId(value));
             default ->
                 throw new IllegalArgumentException(
                         "unknown condition \"" + text + "\": expected one of " + String.join(", ", FORMS));

@@ -54,6 +54,11 @@ public final class Values {
         return number(word, 0, Long.MAX_VALUE);
     }
 
+    /** A node's id, as the admin RPC writes it. */
+    public static String nodeId(String word) {
+        return String.valueOf(count(word));
+    }
+
     /** A duration such as 250ms, 30s, 5m, 2h or 7d. */
     public static Duration duration(String word) {
         int digits = 0;

@@ -22,8 +22,7 @@ import java.io.IOException;
  */
 public record AddMemberCommand(Clients clients, boolean listener) implements Command {
 
-    private static final Argument<String> ID =
-            Argument.one("ID", "the node's id", Completes.NOTHING, MemberOptions::id);
+    private static final Argument<String> ID = Argument.one("ID", "the node's id", Completes.NOTHING, Values::nodeId);
     private static final Argument<String> ADDRESS =
             Argument.one("ADDR", "its Raft address, HOST:PORT", Completes.NOTHING, Values::endpoint);
     private static final Option<Boolean> KEEP_LISTENER =

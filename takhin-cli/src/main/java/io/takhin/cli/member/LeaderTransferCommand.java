@@ -9,6 +9,7 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
+import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
@@ -23,7 +24,7 @@ import java.util.Optional;
 public record LeaderTransferCommand(Clients clients) implements Command {
 
     private static final Argument<Optional<String>> ID = Argument.optional(
-            "ID", "the node that becomes leader of every Raft group", Completes.SERVER, MemberOptions::id);
+            "ID", "the node that becomes leader of every Raft group", Completes.SERVER, Values::nodeId);
     private static final Option<Boolean> ANY =
             Option.flag("--any", "transfer only leadership of the metadata group, to any other node");
 

@@ -3,10 +3,12 @@ package io.takhin.cli.member;
 import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
+import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
+import io.takhin.cli.command.Values;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.MembersPromote;
 import io.takhin.common.admin.member.MembershipReply;
@@ -15,7 +17,8 @@ import java.io.IOException;
 /** {@code promote}. */
 public record PromoteCommand(Clients clients) implements Command {
 
-    private static final Argument<String> ID = MemberOptions.member("the listener's id");
+    private static final Argument<String> ID =
+            Argument.one("ID", "the listener's id", Completes.SERVER, Values::nodeId);
 
     @Override
     public Description description() {

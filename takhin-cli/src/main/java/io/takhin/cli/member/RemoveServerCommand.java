@@ -3,11 +3,13 @@ package io.takhin.cli.member;
 import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
+import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
+import io.takhin.cli.command.Values;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.member.MembershipReply;
@@ -18,7 +20,7 @@ import java.io.IOException;
 /** {@code remove-server}. */
 public record RemoveServerCommand(Clients clients) implements Command {
 
-    private static final Argument<String> ID = MemberOptions.member("the node's id");
+    private static final Argument<String> ID = Argument.one("ID", "the node's id", Completes.SERVER, Values::nodeId);
     private static final Option<Boolean> UNSAFE =
             Option.flag("--unsafe-allow-quorum-loss", "remove it even if the remaining live voters are no quorum");
 

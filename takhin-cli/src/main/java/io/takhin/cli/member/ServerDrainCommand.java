@@ -9,6 +9,7 @@ import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
+import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
@@ -21,8 +22,8 @@ import java.util.Optional;
 /** {@code server drain} and {@code server undrain}. */
 public record ServerDrainCommand(Clients clients, boolean drain) implements Command {
 
-    private static final Argument<Optional<String>> ID = Argument.optional(
-            "ID", "the node's id (default: the node that answers)", Completes.SERVER, MemberOptions::id);
+    private static final Argument<Optional<String>> ID =
+            Argument.optional("ID", "the node's id (default: the node that answers)", Completes.SERVER, Values::nodeId);
 
     private static final Option<Boolean> DATA =
             Option.flag("--data", "move its replicas to other nodes as well, and wait until it has none");

@@ -31,8 +31,8 @@ public record SetVotersCommand(Clients clients) implements Command {
             int at = part.indexOf('@');
             ids.add(
                     at < 0
-                            ? MemberOptions.id(part)
-                            : MemberOptions.id(part.substring(0, at)) + "@" + Values.endpoint(part.substring(at + 1)));
+                            ? Values.nodeId(part)
+                            : Values.nodeId(part.substring(0, at)) + "@" + Values.endpoint(part.substring(at + 1)));
         }
         return List.copyOf(ids);
     }

@@ -23,8 +23,7 @@ public final class InitCommand implements Command {
             Option.value("--cluster-id", "ID", "the new cluster's id (default: a random one)", Values::text);
     private static final Option<Optional<Path>> CONFIG =
             Option.value("--config", "FILE", "the node's configuration file, in YAML", Path::of);
-    private static final Option<Optional<String>> ID =
-            Option.value("--id", "N", "the node's id", word -> String.valueOf(Values.count(word)));
+    private static final Option<Optional<String>> ID = Option.value("--id", "N", "the node's id", Values::nodeId);
     private static final Option<Optional<String>> DATA_DIR =
             Option.value("--data-dir", "DIRECTORY", "the node's data directory", Values::text);
     private static final Option<Optional<String>> RAFT =

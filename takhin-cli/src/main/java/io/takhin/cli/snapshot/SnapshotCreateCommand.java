@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 /** {@code snapshot create}. */
 public record SnapshotCreateCommand(Clients clients) implements Command {
 
-    private static final Argument<Optional<String>> ID = Argument.optional(
-            "ID", "the node's id (default: all members)", Completes.SERVER, word -> String.valueOf(Values.count(word)));
+    private static final Argument<Optional<String>> ID =
+            Argument.optional("ID", "the node's id (default: all members)", Completes.SERVER, Values::nodeId);
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "show how far the nodes are without changing anything; same exit codes");
 
