@@ -41,18 +41,10 @@ public final class BackupListCommand implements Command {
             .left("LAST STORED", topic -> time(topic.storedMs()))
             .wideLeft("ID", Topic::id);
 
-    private static final View<Result> VIEW = new View<>(
-            Result::clusters,
-            result -> result.clusters().stream().map(Cluster::clusterId).toList(),
-            (result, wide) -> List.of(CLUSTERS.grid(result.clusters(), wide)));
+    private static final View<Result> VIEW = View.table(Result::clusters, Cluster::clusterId, CLUSTERS);
 
-    private static final View<Result> TOPICS_VIEW = new View<>(
-            result -> result.clusters().getFirst().topics(),
-            result -> result.clusters().getFirst().topics().stream()
-                    .map(Topic::name)
-                    .toList(),
-            (result, wide) ->
-                    List.of(OF_TOPICS.grid(result.clusters().getFirst().topics(), wide)));
+    private static final View<Result> TOPICS_VIEW =
+            View.table(result -> result.clusters().getFirst().topics(), Topic::name, OF_TOPICS);
 
     @Doc("The backups at a URL.")
     public record Result(@Doc("One for each cluster.") List<Cluster> clusters) {}

@@ -10,13 +10,11 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code recover group}. */
 public record RecoverGroupCommand(Clients clients) implements Command {
@@ -27,7 +25,7 @@ public record RecoverGroupCommand(Clients clients) implements Command {
     private static final Option<Boolean> ALLOW_EMPTY =
             Option.flag("--allow-empty", "if no node has the records any more, let the partitions restart at offset 0");
     private static final View<ClusterRecoverGroup.Reply> VIEW =
-            View.of(reply -> List.of(reply.replacement()), (reply, _) -> layout(reply));
+            View.line(ClusterRecoverGroup.Reply::replacement, RecoverGroupCommand::line);
 
     @Override
     public Description description() {
@@ -59,10 +57,10 @@ public record RecoverGroupCommand(Clients clients) implements Command {
                         new ClusterRecoverGroup.Request(group, dryRun, invocation.get(ALLOW_EMPTY) ? true : null)));
     }
 
-    private static List<Block> layout(ClusterRecoverGroup.Reply reply) {
-        return List.of(new Block.Line(Text.count(reply.partitions(), "partition") + " of " + reply.group()
+    private static String line(ClusterRecoverGroup.Reply reply) {
+        return Text.count(reply.partitions(), "partition") + " of " + reply.group()
                 + (reply.dryRun() ? " would continue" : " continue")
                 + (reply.node() == null ? " without records" : " with the data of node " + reply.node()) + " in "
-                + reply.replacement()));
+                + reply.replacement();
     }
 }

@@ -30,8 +30,7 @@ public record LeaderCommand(Clients clients, boolean bare) implements Command {
             .left("LEADER", group -> Objects.requireNonNullElse(group.leader(), "none"))
             .right("TERM", GroupLeader::term);
 
-    private static final View<LeaderShow.Reply> BARE = new View<>(
-            List::of,
+    private static final View<LeaderShow.Reply> BARE = View.of(
             LeaderCommand::name,
             (reply, wide) -> name(reply).stream().<Block>map(Block.Line::new).toList());
     private static final View<LeaderShow.Reply> SHOW = new View<>(

@@ -10,13 +10,11 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.ServerDrain;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /** {@code server drain} and {@code server undrain}. */
@@ -28,8 +26,7 @@ public record ServerDrainCommand(Clients clients, boolean drain) implements Comm
     private static final Option<Boolean> DATA =
             Option.flag("--data", "move its replicas to other nodes as well, and wait until it has none");
 
-    private static final View<ServerDrain.Reply> VIEW =
-            View.of(reply -> List.of(reply.id()), ServerDrainCommand::layout);
+    private static final View<ServerDrain.Reply> VIEW = View.line(ServerDrain.Reply::id, ServerDrainCommand::line);
 
     @Override
     public Description description() {
@@ -60,10 +57,9 @@ public record ServerDrainCommand(Clients clients, boolean drain) implements Comm
         invocation.print(VIEW, clients.call(invocation, AdminMethods.SERVER_DRAIN, request));
     }
 
-    private static List<Block> layout(ServerDrain.Reply reply, boolean wide) {
+    private static String line(ServerDrain.Reply reply) {
         var what = "node " + reply.id() + (reply.drained() ? " is drained" : " may lead") + ", it leads "
                 + reply.leads() + " groups and has " + Text.count(reply.replicas(), "replica");
-        return List.of(
-                new Block.Line((reply.changed() ? reply.dryRun() ? "would change: " : "" : "unchanged: ") + what));
+        return (reply.changed() ? reply.dryRun() ? "would change: " : "" : "unchanged: ") + what;
     }
 }

@@ -6,14 +6,12 @@ import io.takhin.cli.command.Description;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRestore;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /** {@code backup restore}: fills a directory in this process, without a daemon. */
@@ -22,11 +20,11 @@ public final class BackupRestoreCommand implements Command {
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "verify the directory and the backup without changing anything");
 
-    private static final View<Result> VIEW = View.of(
-            result -> List.of(result.directory()),
-            (result, wide) -> List.of(new Block.Line((result.dryRun() ? "would restore " : "restored ")
+    private static final View<Result> VIEW = View.line(
+            Result::directory,
+            result -> (result.dryRun() ? "would restore " : "restored ")
                     + Text.decimalBytes(result.bytes()) + " of " + Text.count(result.topics(), "topic") + " into "
-                    + result.directory() + ", as of " + Text.time(result.timeMs()))));
+                    + result.directory() + ", as of " + Text.time(result.timeMs()));
 
     @Doc("The result for the directory.")
     public record Result(

@@ -10,7 +10,6 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.cli.progress.ProgressBar;
@@ -29,7 +28,6 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.kafka.txn.CommittedBatches;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,11 +43,11 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "verify the topic in the backup without changing anything");
 
-    private static final View<Result> VIEW = View.of(
-            result -> List.of(result.topic()),
-            (result, wide) -> List.of(new Block.Line((result.dryRun() ? "would restore " : "restored ")
+    private static final View<Result> VIEW = View.line(
+            Result::topic,
+            result -> (result.dryRun() ? "would restore " : "restored ")
                     + (result.dryRun() ? Text.decimalBytes(result.bytes()) : Text.count(result.records(), "record"))
-                    + " into topic " + result.topic() + ", as of " + Text.time(result.timeMs()))));
+                    + " into topic " + result.topic() + ", as of " + Text.time(result.timeMs()));
 
     @Doc("The result for the topic.")
     public record Result(

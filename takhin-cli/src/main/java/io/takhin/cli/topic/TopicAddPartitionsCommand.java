@@ -8,14 +8,12 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicAddPartitions;
 import java.io.IOException;
-import java.util.List;
 
 /** {@code topic add-partitions}. */
 public record TopicAddPartitionsCommand(Clients clients) implements Command {
@@ -24,7 +22,7 @@ public record TopicAddPartitionsCommand(Clients clients) implements Command {
             Option.required("--total", "N", "the number of partitions afterwards", Values::positive);
 
     private static final View<TopicAddPartitions.Reply> VIEW =
-            View.of(reply -> List.of(reply.name()), TopicAddPartitionsCommand::layout);
+            View.line(TopicAddPartitions.Reply::name, TopicAddPartitionsCommand::line);
 
     @Override
     public Description description() {
@@ -46,13 +44,12 @@ public record TopicAddPartitionsCommand(Clients clients) implements Command {
         invocation.print(VIEW, clients.call(invocation, AdminMethods.TOPIC_ADD_PARTITIONS, request));
     }
 
-    private static List<Block> layout(TopicAddPartitions.Reply reply, boolean wide) {
+    private static String line(TopicAddPartitions.Reply reply) {
+        var partitions = Text.count(reply.after(), "partition");
         if (reply.change() == Change.UNCHANGED) {
-            var has = Text.count(reply.after(), "partition");
-            return List.of(new Block.Line("unchanged: topic " + reply.name() + " already has " + has));
+            return "unchanged: topic " + reply.name() + " already has " + partitions;
         }
         var verb = DryRun.verb(reply.dryRun(), "changed", "change");
-        return List.of(new Block.Line(verb + " topic " + reply.name() + " from " + reply.before() + " to "
-                + Text.count(reply.after(), "partition")));
+        return verb + " topic " + reply.name() + " from " + reply.before() + " to " + partitions;
     }
 }

@@ -46,7 +46,7 @@ public record TopicCreateCommand(Clients clients) implements Command {
             Option.flag("--no-wait", "return before every partition has a leader");
 
     private static final View<TopicCreate.Reply> VIEW =
-            new View<>(reply -> List.of(reply), reply -> List.of(reply.topic().name()), TopicCreateCommand::layout);
+            View.of(reply -> List.of(reply.topic().name()), TopicCreateCommand::layout);
 
     @Doc("The created topics.")
     public record Created(@Doc("The result for each topic.") List<TopicCreate.Reply> topics) {}
