@@ -7,9 +7,9 @@ import io.takhin.cli.user.Target;
 import io.takhin.cli.user.UserDirectories;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.RecordShape;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -181,11 +181,7 @@ public final class GlobalOptions {
                 guess = word.substring("-o".length());
             }
         }
-        var name = guess;
-        return Arrays.stream(OutputForm.values())
-                .filter(form -> Values.name(form).equals(name))
-                .findFirst()
-                .orElse(OutputForm.TABLE);
+        return RecordShape.enumConstant(OutputForm.class, guess).orElse(OutputForm.TABLE);
     }
 
     private static <T> T read(Option<T> option, Function<Option<?>, List<String>> given, Map<String, String> env) {

@@ -227,10 +227,9 @@ public final class Values {
     /** A constant of an enum, in lower case. */
     public static <E extends Enum<E>> Function<String, E> oneOf(Class<E> type) {
         return word -> {
-            for (var constant : type.getEnumConstants()) {
-                if (name(constant).equals(word)) {
-                    return constant;
-                }
+            var constant = RecordShape.enumConstant(type, word);
+            if (constant.isPresent()) {
+                return constant.get();
             }
             throw new IllegalArgumentException(
                     "invalid value \"" + word + "\": expected one of " + String.join(", ", names(type)));
@@ -244,11 +243,7 @@ public final class Values {
 
     /** All constants in the syntax of options. */
     public static <E extends Enum<E>> List<String> names(Class<E> type) {
-        var names = new ArrayList<String>();
-        for (var constant : type.getEnumConstants()) {
-            names.add(name(constant));
-        }
-        return List.copyOf(names);
+        return RecordShape.enumNames(type);
     }
 
     private static boolean isDigit(char c) {

@@ -4,8 +4,6 @@ import io.takhin.common.json.RecordShape;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Collectors;
 
 /** Parses and formats the values of keys. */
 final class ValueForm {
@@ -62,7 +60,9 @@ final class ValueForm {
         if (type == HostPort.class) {
             return HostPort.parse(text);
         }
-        return constant(type, text);
+        return RecordShape.enumConstant(type, text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "must be one of " + String.join(", ", RecordShape.enumNames(type))));
     }
 
     /** Formats a value so that it can be parsed again; not for lists and maps. */
@@ -72,22 +72,6 @@ final class ValueForm {
             case Enum<?> constant -> RecordShape.enumName(constant);
             default -> value.toString();
         };
-    }
-
-    private static Object constant(Class<?> type, String text) {
-        for (var constant : type.getEnumConstants()) {
-            if (RecordShape.enumName((Enum<?>) constant).equals(text)) {
-                return constant;
-            }
-        }
-        throw new IllegalArgumentException("must be one of " + String.join(", ", constants(type)));
-    }
-
-    /** The names of an enum's constants. */
-    static List<String> constants(Class<?> type) {
-        return Arrays.stream(type.getEnumConstants())
-                .map(constant -> RecordShape.enumName((Enum<?>) constant))
-                .collect(Collectors.toList());
     }
 
     private static Path path(String text) {

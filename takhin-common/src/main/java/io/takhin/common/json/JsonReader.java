@@ -5,7 +5,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one value. Each method starts at the value's first token and ends at its last. */
@@ -98,14 +96,11 @@ final class JsonReader {
 
     private Object readEnum(Class<?> type, String path) {
         var text = text(path);
-        for (var constant : type.getEnumConstants()) {
-            if (RecordShape.enumName((Enum<?>) constant).equals(text)) {
-                return constant;
-            }
+        var constant = RecordShape.enumConstant(type, text);
+        if (constant.isPresent()) {
+            return constant.get();
         }
-        var names = Arrays.stream(type.getEnumConstants())
-                .map(constant -> RecordShape.enumName((Enum<?>) constant))
-                .collect(Collectors.joining(", "));
+        var names = String.join(", ", RecordShape.enumNames(type));
         throw new JsonFormatException(path, "invalid value \"" + text + "\": expected one of " + names);
     }
 

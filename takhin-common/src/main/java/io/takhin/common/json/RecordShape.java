@@ -9,6 +9,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,25 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
     /** The JSON form of an enum constant: lower case, with dashes. */
     public static String enumName(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The JSON forms of all constants of an enum, in their order. */
+    public static List<String> enumNames(Class<?> type) {
+        var names = new ArrayList<String>();
+        for (var constant : type.getEnumConstants()) {
+            names.add(enumName((Enum<?>) constant));
+        }
+        return List.copyOf(names);
+    }
+
+    /** The constant of an enum that has this JSON form. */
+    public static <E> Optional<E> enumConstant(Class<E> type, String name) {
+        for (var constant : type.getEnumConstants()) {
+            if (enumName((Enum<?>) constant).equals(name)) {
+                return Optional.of(constant);
+            }
+        }
+        return Optional.empty();
     }
 
     /**

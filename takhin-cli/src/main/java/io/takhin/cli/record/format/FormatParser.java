@@ -4,6 +4,7 @@ import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.format.Part.Content;
 import io.takhin.cli.record.format.Part.Encoding;
 import io.takhin.cli.record.format.Part.Quantity;
+import io.takhin.common.json.RecordShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -94,7 +95,7 @@ final class FormatParser {
         if (modifier.isEmpty()) {
             return NumberForm.ASCII;
         }
-        return NumberForm.named(modifier.get())
+        return RecordShape.enumConstant(NumberForm.class, modifier.get())
                 .filter(form -> form != NumberForm.ISO || letter == Quantity.TIMESTAMP.letter())
                 .orElseThrow(() -> bad(
                         start,

@@ -1,9 +1,5 @@
 package io.takhin.cli.record.format;
 
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.Optional;
-
 /** Encodings of a number. */
 public enum NumberForm {
     /** Decimal digits. */
@@ -75,11 +71,5 @@ public enum NumberForm {
     /** Its kind. */
     public Radix radix() {
         return radix;
-    }
-
-    static Optional<NumberForm> named(String name) {
-        return Arrays.stream(values())
-                .filter(form -> form.name().toLowerCase(Locale.ROOT).equals(name))
-                .findFirst();
     }
 }
