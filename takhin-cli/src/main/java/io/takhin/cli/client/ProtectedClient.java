@@ -68,7 +68,7 @@ public final class ProtectedClient implements AdminClient {
                     .withHint("nothing was changed; repair the file, or name the cluster with --bootstrap"));
         }
         var confirmed = globals.confirmCluster();
-        if (isProtected.equals(confirmed) || (isProtected.isEmpty() && confirmed.isEmpty()) || isDryRun(request)) {
+        if (isProtected.equals(confirmed) || isDryRun(request)) {
             return;
         }
         if (isProtected.isEmpty()) {
@@ -86,7 +86,6 @@ public final class ProtectedClient implements AdminClient {
 
     /** Requests that support a dry run have this member. */
     private static boolean isDryRun(Record request) {
-        return RecordShape.of(request.getClass()).components().stream()
-                .anyMatch(component -> component.name().equals("dryRun") && Boolean.TRUE.equals(component.of(request)));
+        return Boolean.TRUE.equals(RecordShape.member(request, "dryRun"));
     }
 }

@@ -97,6 +97,16 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
         return SHAPES.get(type);
     }
 
+    /** The value of a record's component with this name; null if the record has no such component. */
+    public static @Nullable Object member(Record record, String name) {
+        for (var component : of(record.getClass()).components()) {
+            if (component.name().equals(name)) {
+                return component.of(record);
+            }
+        }
+        return null;
+    }
+
     /** The documentation of a type or component, may be empty. */
     public static String doc(AnnotatedElement element) {
         var doc = element.getAnnotation(Doc.class);

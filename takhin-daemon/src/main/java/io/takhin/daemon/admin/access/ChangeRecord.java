@@ -9,11 +9,8 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.json.RecordShape;
 import io.takhin.daemon.port.security.AuditTrail;
 import io.takhin.daemon.port.security.Caller;
-import java.lang.reflect.InvocationTargetException;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +63,7 @@ public final class ChangeRecord {
                                 .toList(),
                         Applied.YES);
             default -> {
-                if (!member("change", reply).equals(Optional.of(Change.UNCHANGED))) {
+                if (RecordShape.member(reply, "change") != Change.UNCHANGED) {
                     write(audit, caller, method, resources(request), Applied.YES);
                 }
             }
@@ -97,33 +94,19 @@ public final class ChangeRecord {
     }
 
     private static boolean isDryRun(Record request) {
-        return member("dryRun", request).equals(Optional.of(true));
+        return Boolean.TRUE.equals(RecordShape.member(request, "dryRun"));
     }
 
     private static List<String> resources(Record request) {
-        var components = request.getClass().getRecordComponents();
-        if (components.length == 0) {
+        var components = RecordShape.of(request.getClass()).components();
+        if (components.isEmpty()) {
             return List.of("");
         }
-        return switch (member(components[0].getName(), request).orElse("")) {
+        return switch (components.getFirst().of(request)) {
+            case null -> List.of("");
             case Collection<?> all -> all.stream().map(String::valueOf).toList();
             case Enum<?> constant -> List.of(RecordShape.enumName(constant));
             case Object value -> List.of(value.toString());
         };
-    }
-
-    private static Optional<Object> member(String name, Record holder) {
-        return Arrays.stream(holder.getClass().getRecordComponents())
-                .filter(component -> component.getName().equals(name))
-                .findAny()
-                .flatMap(component -> {
-                    try {
-                        var accessor = component.getAccessor();
-                        accessor.setAccessible(true);
-                        return Optional.ofNullable(accessor.invoke(holder));
-                    } catch (IllegalAccessException | InvocationTargetException e) {
-                        throw new IllegalStateException(e);
-                    }
-                });
     }
 }
