@@ -187,7 +187,7 @@ public final class GlobalOptions {
     private static <T> T read(Option<T> option, Function<Option<?>, List<String>> given, Map<String, String> env) {
         var words = given.apply(option);
         if (!words.isEmpty()) {
-            return read(option, words, option.name());
+            return Values.read(option.name(), option.reader(), words);
         }
         var variable = variable(option);
         var text = env.getOrDefault(variable, "");
@@ -195,7 +195,7 @@ public final class GlobalOptions {
             return option.reader().apply(List.of());
         }
         if (option.shape() != Option.Shape.FLAG) {
-            return read(option, List.of(text), variable);
+            return Values.read(variable, option.reader(), List.of(text));
         }
         return switch (text) {
             case "1", "true", "yes" -> option.reader().apply(List.of(text));
@@ -203,13 +203,5 @@ public final class GlobalOptions {
             default ->
                 throw TakhinException.of(ErrorCode.USAGE, variable + ": \"" + text + "\": expected true or false");
         };
-    }
-
-    private static <T> T read(Option<T> option, List<String> words, String origin) {
-        try {
-            return option.reader().apply(words);
-        } catch (IllegalArgumentException e) {
-            throw TakhinException.of(ErrorCode.USAGE, origin + ": " + e.getMessage());
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.takhin.cli.command;
 
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.common.model.TopicNames;
@@ -25,6 +27,19 @@ public final class Values {
     private static final String DATE = "2026-01-31";
 
     private Values() {}
+
+    /**
+     * Applies the reader of an option or argument.
+     *
+     * @throws TakhinException with USAGE and the origin of the words, if the reader refuses them
+     */
+    public static <T> T read(String origin, Function<List<String>, T> reader, List<String> words) {
+        try {
+            return reader.apply(words);
+        } catch (IllegalArgumentException e) {
+            throw TakhinException.of(ErrorCode.USAGE, origin + ": " + e.getMessage());
+        }
+    }
 
     /** Any text. */
     public static String text(String word) {

@@ -4,12 +4,11 @@ import io.takhin.cli.command.Catalogue;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.GlobalOptions;
 import io.takhin.cli.command.Globals;
-import io.takhin.common.error.ErrorCode;
+import io.takhin.cli.command.Values;
 import io.takhin.common.error.TakhinException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Parses command lines. Abbreviations are not accepted, so a new name can't change the meaning of an old script. */
@@ -72,22 +71,17 @@ record Parser(Catalogue catalogue, Map<String, String> env) {
         var description = command.description();
         var values = new HashMap<Object, Object>();
         for (var option : description.options()) {
-            values.put(option, value(option.name(), option.reader(), line.option(option.name())));
+            values.put(option, Values.read(option.name(), option.reader(), line.option(option.name())));
         }
         for (int i = 0; i < description.arguments().size(); i++) {
             var argument = description.arguments().get(i);
             values.put(
                     argument,
-                    value(argument.label(), argument.reader(), line.arguments().get(i)));
+                    Values.read(
+                            argument.label(),
+                            argument.reader(),
+                            line.arguments().get(i)));
         }
         return new Run(command, values, GlobalOptions.resolve(option -> line.option(option.name()), env));
-    }
-
-    private static <T> T value(String name, Function<List<String>, T> reader, List<String> words) {
-        try {
-            return reader.apply(words);
-        } catch (IllegalArgumentException e) {
-            throw TakhinException.of(ErrorCode.USAGE, name + ": " + e.getMessage());
-        }
     }
 }
