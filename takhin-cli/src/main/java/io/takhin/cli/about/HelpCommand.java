@@ -8,7 +8,6 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.console.Style;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -34,7 +33,6 @@ public record HelpCommand(BiFunction<List<String>, Style, List<String>> pages) i
     @Override
     public void run(Invocation invocation) throws IOException {
         var lines = pages.apply(invocation.get(WORDS), invocation.style());
-        invocation.console().out().write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
-        invocation.console().out().flush();
+        invocation.console().print(String.join("\n", lines) + "\n");
     }
 }

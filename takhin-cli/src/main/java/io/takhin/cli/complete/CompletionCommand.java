@@ -8,7 +8,6 @@ import io.takhin.cli.command.Description;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +36,6 @@ public record CompletionCommand(Supplier<Catalogue> catalogue) implements Comman
     @Override
     public void run(Invocation invocation) throws IOException {
         var script = new CompletionScript(catalogue.get()).of(invocation.get(SHELL));
-        invocation.console().out().write(script.getBytes(StandardCharsets.UTF_8));
+        invocation.console().print(script);
     }
 }

@@ -1,8 +1,10 @@
 package io.takhin.cli.console;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -51,5 +53,11 @@ public record Console(
     /** Whether a question can be asked and answered. */
     public boolean canAsk() {
         return attached.in() && attached.err();
+    }
+
+    /** Writes text to standard output in UTF-8, and flushes it. */
+    public void print(String text) throws IOException {
+        out.write(text.getBytes(StandardCharsets.UTF_8));
+        out.flush();
     }
 }

@@ -16,7 +16,6 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +64,7 @@ public final class Cli {
         var style = Style.of(Style.When.AUTO, console.env(), console.attached().out());
         var text = String.join("\n", new HelpText(catalogue, style).of(path)) + "\n";
         try {
-            console.out().write(text.getBytes(StandardCharsets.UTF_8));
-            console.out().flush();
+            console.print(text);
             return ExitCode.OK;
         } catch (IOException e) {
             return ioFailed(e, Optional.empty());

@@ -70,23 +70,23 @@ record WatchableCommand(Command command) implements Command {
     }
 
     private void repaint(Invocation invocation) throws IOException, InterruptedException {
-        var out = invocation.console().out();
+        var console = invocation.console();
         var shown = new ByteArrayOutputStream();
         var problem = take(resized(invocation, shown, TerminalWidth.size()), false);
-        write(invocation, ENTER);
+        console.print(ENTER);
         try {
             while (true) {
                 var size = TerminalWidth.size();
-                write(invocation, picture(invocation, shown.toString(StandardCharsets.UTF_8), problem, size.rows()));
+                console.print(picture(invocation, shown.toString(StandardCharsets.UTF_8), problem, size.rows()));
                 Pause.of(Duration.ofSeconds(INTERVAL_S));
                 var next = new ByteArrayOutputStream();
                 problem = take(resized(invocation, next, TerminalWidth.size()), true);
                 shown = next.size() > 0 ? next : shown;
             }
         } finally {
-            write(invocation, LEAVE);
-            shown.writeTo(out);
-            out.flush();
+            console.print(LEAVE);
+            shown.writeTo(console.out());
+            console.out().flush();
         }
     }
 
@@ -141,11 +141,5 @@ record WatchableCommand(Command command) implements Command {
         Map<String, String> env = new HashMap<>(console.env());
         env.put("COLUMNS", String.valueOf(size.columns()));
         return invocation.on(console.withOut(out).withEnv(env));
-    }
-
-    private static void write(Invocation invocation, String text) throws IOException {
-        var out = invocation.console().out();
-        out.write(text.getBytes(StandardCharsets.UTF_8));
-        out.flush();
     }
 }

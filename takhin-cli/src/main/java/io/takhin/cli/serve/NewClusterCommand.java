@@ -6,7 +6,6 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.security.SecretOutput;
 import io.takhin.daemon.app.ClusterKey;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 /** {@code security new-cluster}. */
 public final class NewClusterCommand implements Command {
@@ -24,8 +23,6 @@ public final class NewClusterCommand implements Command {
     @Override
     public void run(Invocation invocation) throws IOException {
         SecretOutput.protect(invocation);
-        var out = invocation.console().out();
-        out.write(ClusterKey.create().text().getBytes(StandardCharsets.US_ASCII));
-        out.flush();
+        invocation.console().print(ClusterKey.create().text());
     }
 }

@@ -205,8 +205,7 @@ final class Repl {
             var lines = new StringBuilder();
             reader.getHistory()
                     .forEach(entry -> lines.append(String.format("%5d  %s%n", entry.index() + 1, entry.line())));
-            with.out().write(lines.toString().getBytes(StandardCharsets.UTF_8));
-            with.out().flush();
+            with.print(lines.toString());
             return ExitCode.OK;
         }
         if (own == ReplCommands.HELP) {
