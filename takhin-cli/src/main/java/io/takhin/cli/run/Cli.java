@@ -1,6 +1,7 @@
 package io.takhin.cli.run;
 
 import io.takhin.cli.command.Catalogue;
+import io.takhin.cli.command.Command;
 import io.takhin.cli.command.EndedException;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.GlobalOptions;
@@ -72,9 +73,8 @@ public final class Cli {
     }
 
     private ExitCode run(Parser.Run run) {
-        var globals = Optional.of(run.globals());
         var invocation = new Invocation(Map.copyOf(run.values()), run.globals(), console);
-        var code = run(run, invocation, globals);
+        var code = run(run.command(), invocation);
         if (code != ExitCode.USAGE) {
             run.globals()
                     .target()
@@ -85,15 +85,15 @@ public final class Cli {
         return code;
     }
 
-    private ExitCode run(Parser.Run run, Invocation invocation, Optional<Globals> globals) {
+    private ExitCode run(Command command, Invocation invocation) {
+        var globals = Optional.of(invocation.globals());
+        var form = invocation.globals().output();
         try {
-            run.command().run(invocation);
+            command.run(invocation);
             console.out().flush();
             return ExitCode.OK;
         } catch (TakhinException e) {
-            return Thread.interrupted()
-                    ? ExitCode.INTERRUPTED
-                    : failed(e, globals, run.globals().output());
+            return Thread.interrupted() ? ExitCode.INTERRUPTED : failed(e, globals, form);
         } catch (EndedException e) {
             return e.code();
         } catch (InterruptedException e) {
@@ -101,7 +101,7 @@ public final class Cli {
         } catch (IOException e) {
             return ioFailed(e, globals);
         } catch (RuntimeException e) {
-            return failed(internal(e), globals, run.globals().output());
+            return failed(internal(e), globals, form);
         }
     }
 
@@ -133,13 +133,9 @@ public final class Cli {
         if (output && ((StandardOutput.FailedException) e).readerGone()) {
             return ExitCode.OK;
         }
-        var error = AdminError.of(
-                ErrorCode.STORAGE,
-                output ? "can't write standard output: " + FileErrors.reason(e) : FileErrors.describe(e));
-        return failed(
-                new TakhinException(error, e),
-                globals,
-                globals.map(Globals::output).orElse(OutputForm.TABLE));
+        var message = output ? "can't write standard output: " + FileErrors.reason(e) : FileErrors.describe(e);
+        var form = globals.map(Globals::output).orElse(OutputForm.TABLE);
+        return failed(TakhinException.of(ErrorCode.STORAGE, message, e), globals, form);
     }
 
     private ExitCode failed(TakhinException e, Optional<Globals> globals, OutputForm form) {
