@@ -54,12 +54,12 @@ public final class CompletionScript {
     private List<String> options(Shell shell) {
         return catalogue.entries().stream()
                 .map(entry -> catalogue.command(entry).description())
-                .map(command -> list(shell, command.name(), CompletionTree.options(command)))
+                .map(command -> list(shell, command.name(), CompletionTree.options(command.options())))
                 .toList();
     }
 
     private static List<String> globals(Shell shell) {
-        var globals = CompletionTree.globalOptions();
+        var globals = CompletionTree.options(List.of());
         return switch (shell) {
             case BASH -> List.of(texts(globals));
             case ZSH ->

@@ -53,15 +53,8 @@ record CompletionTree(Catalogue catalogue) {
     }
 
     /** The long names of a command's options, followed by the global ones. */
-    static List<Word> options(Description command) {
-        return withGlobals(command.options()).stream()
-                .map(option -> new Word(option.name(), option.help()))
-                .toList();
-    }
-
-    /** The long names of the global options. */
-    static List<Word> globalOptions() {
-        return withGlobals(List.of()).stream()
+    static List<Word> options(List<Option<?>> own) {
+        return withGlobals(own).stream()
                 .map(option -> new Word(option.name(), option.help()))
                 .toList();
     }

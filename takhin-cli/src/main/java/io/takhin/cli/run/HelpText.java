@@ -39,8 +39,8 @@ record HelpText(Catalogue catalogue, Style style) {
     List<String> of(List<String> path) {
         var name = String.join(" ", path);
         return catalogue
-                .find(name)
-                .map(entry -> command(catalogue.command(entry).description()))
+                .describe(name)
+                .map(this::command)
                 .or(() -> catalogue.group(name).map(this::group))
                 .orElseGet(this::program);
     }
