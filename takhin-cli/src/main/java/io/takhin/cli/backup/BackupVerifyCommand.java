@@ -71,14 +71,7 @@ public final class BackupVerifyCommand implements Command {
                                 .forEach(object -> total.addAndGet(object.bytes())));
             }
             var bar = new ProgressBar(invocation);
-            var checked = BackupCheck.run(
-                    backup,
-                    time,
-                    bytes -> bar.at(
-                            bytes,
-                            total.get(),
-                            () -> Text.decimalBytes(bytes),
-                            () -> "verified " + Text.decimalBytes(bytes)));
+            var checked = BackupCheck.run(backup, time, bytes -> bar.atBytes("verified", bytes, total.get()));
             bar.clear();
             invocation.print(
                     VIEW, new Result(backup.clusterId(), checked.objects(), checked.bytes(), checked.listed()));

@@ -70,6 +70,11 @@ public final class ProgressBar {
         }
     }
 
+    /** Like {@link #at}, for bytes: the line is e.g. "saved 1.5 MB". */
+    public void atBytes(String verb, long done, long total) {
+        at(done, total, () -> Text.decimalBytes(done), () -> verb + " " + Text.decimalBytes(done));
+    }
+
     /** Erases the bar. */
     public void clear() {
         if (barShown) {

@@ -160,11 +160,7 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                         bytes += batches.remaining();
                         codec = batches.getShort(batches.position() + BatchFormat.ATTRIBUTES)
                                 & BatchFormat.COMPRESSION_MASK;
-                        bar.at(
-                                bytes,
-                                input.totalBytes(),
-                                () -> Text.decimalBytes(bytes),
-                                () -> "verified " + Text.decimalBytes(bytes));
+                        bar.atBytes("verified", bytes, input.totalBytes());
                     }
                 }
             }

@@ -140,8 +140,7 @@ final class RecordCopy {
         var batches = until(index, read);
         if (batches.hasRemaining()) {
             writer.write(index, new Frame.Batches(0, index, batches));
-            long done = writer.bytes();
-            bar.at(done, total, () -> Text.decimalBytes(done), () -> "saved " + Text.decimalBytes(done));
+            bar.atBytes("saved", writer.bytes(), total);
         }
     }
 
