@@ -3,6 +3,7 @@ package io.takhin.cli.record.data;
 import io.takhin.common.json.JsonScanner;
 import io.takhin.common.json.Utf8;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** A section of an array, or null, which differs from an empty section. Reused between records. */
 public final class Slice implements JsonScanner.Text {
@@ -59,9 +60,7 @@ public final class Slice implements JsonScanner.Text {
 
     /** A copy of the bytes, empty for null. */
     public byte[] copy() {
-        var copy = new byte[size()];
-        System.arraycopy(array, offset, copy, 0, copy.length);
-        return copy;
+        return Arrays.copyOfRange(array, offset, offset + size());
     }
 
     /** Whether {@link #text} loses nothing. */

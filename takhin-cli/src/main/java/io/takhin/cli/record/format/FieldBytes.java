@@ -1,6 +1,7 @@
 package io.takhin.cli.record.format;
 
 import io.takhin.cli.record.data.BadRecordException;
+import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Window;
 import java.util.Base64;
@@ -35,7 +36,7 @@ final class FieldBytes {
     }
 
     /** Reads headers, NAME=VALUE separated by commas. */
-    static void readHeaders(Window window, int start, int end, HeaderSink sink) {
+    static void readHeaders(Window window, int start, int end, MutableRecord record) {
         var bytes = window.bytes();
         int at = start;
         while (at < end) {
@@ -48,13 +49,10 @@ final class FieldBytes {
             if (equals < 0) {
                 throw new BadRecordException(at, "expected a header, NAME=VALUE");
             }
-            sink.add(at, equals, comma);
+            int index = record.addHeader();
+            record.headerName(index).set(bytes, at, equals - at);
+            record.headerValue(index).set(bytes, equals + 1, comma - equals - 1);
             at = comma + 1;
         }
-    }
-
-    /** Adds a header given its positions in the window. */
-    interface HeaderSink {
-        void add(int nameStart, int equals, int valueEnd);
     }
 }

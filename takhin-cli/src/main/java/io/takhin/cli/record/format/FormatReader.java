@@ -259,11 +259,7 @@ public final class FormatReader implements RecordReader {
 
     private int headers(Window window, byte @Nullable [] delimiter, int start, MutableRecord record) {
         int end = end(window, delimiter, start);
-        FieldBytes.readHeaders(window, start, end, (name, equals, valueEnd) -> {
-            int index = record.addHeader();
-            record.headerName(index).set(window.bytes(), name, equals - name);
-            record.headerValue(index).set(window.bytes(), equals + 1, valueEnd - equals - 1);
-        });
+        FieldBytes.readHeaders(window, start, end, record);
         return end;
     }
 }
