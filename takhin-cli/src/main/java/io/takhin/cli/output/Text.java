@@ -83,8 +83,7 @@ public final class Text {
 
     /** A text of at most {@code width} characters; a longer one is cut in its middle. */
     public static String shortened(String text, int width) {
-        int length = text.codePointCount(0, text.length());
-        if (length <= width) {
+        if (width(text) <= width) {
             return text;
         }
         int kept = Math.max(1, width - CUT.length());
@@ -124,7 +123,8 @@ public final class Text {
         return shown == null ? text : shown.toString();
     }
 
-    static int width(String text) {
+    /** The number of code points, each of which counts as one column. */
+    public static int width(String text) {
         return text.codePointCount(0, text.length());
     }
 }

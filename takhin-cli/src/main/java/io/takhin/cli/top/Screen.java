@@ -146,10 +146,7 @@ record Screen(Style style, Glyphs glyphs) {
 
     private void topics(List<String> lines, TopView view, Content content, int width, int height) {
         var settings = content.settings();
-        var chosen = view.topics().stream()
-                .filter(topic -> settings.shows(topic.name()))
-                .sorted(settings.sort().order(settings.reversed()))
-                .toList();
+        var chosen = settings.shown(view.topics());
         int rows = Math.max(0, height - 1);
         int skipped = Math.clamp(settings.skipped(), 0, Math.max(0, chosen.size() - rows));
         var shown = chosen.subList(skipped, Math.min(chosen.size(), skipped + rows));

@@ -1,5 +1,6 @@
 package io.takhin.cli.top;
 
+import io.takhin.cli.output.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -18,13 +19,13 @@ final class ScreenLine {
 
     ScreenLine add(String text, UnaryOperator<String> paint) {
         pieces.add(new Piece(text, paint));
-        length += width(text);
+        length += Text.width(text);
         return this;
     }
 
     /** Adds a right-aligned piece if it fits. */
     ScreenLine end(String text, int screenWidth) {
-        int room = screenWidth - length - width(text);
+        int room = screenWidth - length - Text.width(text);
         return room < 2 ? this : add(" ".repeat(room) + text);
     }
 
@@ -33,7 +34,7 @@ final class ScreenLine {
         var line = new StringBuilder();
         int left = screenWidth;
         for (var piece : pieces) {
-            int width = width(piece.text);
+            int width = Text.width(piece.text);
             if (width <= left) {
                 line.append(piece.paint.apply(piece.text));
                 left -= width;
@@ -44,9 +45,5 @@ final class ScreenLine {
             }
         }
         return line.toString();
-    }
-
-    private static int width(String text) {
-        return text.codePointCount(0, text.length());
     }
 }

@@ -1,6 +1,7 @@
 package io.takhin.cli.top;
 
 import io.takhin.cli.console.Style;
+import io.takhin.cli.output.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -111,7 +112,7 @@ final class ScreenTable<T> {
     }
 
     private static String padded(Column<?> column, String text) {
-        int length = text.codePointCount(0, text.length());
+        int length = Text.width(text);
         if (length > column.width) {
             return text.substring(0, Math.max(0, column.width - 1)) + "~";
         }

@@ -1,6 +1,7 @@
 package io.takhin.cli.top;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -73,5 +74,13 @@ record Settings(
     boolean shows(String topic) {
         return (internal || !topic.startsWith("__"))
                 && topic.toLowerCase(Locale.ROOT).contains(filter.toLowerCase(Locale.ROOT));
+    }
+
+    /** The topics that are shown, in their order. */
+    List<TopView.Topic> shown(List<TopView.Topic> topics) {
+        return topics.stream()
+                .filter(topic -> shows(topic.name()))
+                .sorted(sort.order(reversed))
+                .toList();
     }
 }

@@ -94,10 +94,7 @@ final class TopText {
         if (!view.groups().isEmpty()) {
             blocks.add(GROUPS.grid(view.groups(), wide));
         }
-        var topics = view.topics().stream()
-                .filter(topic -> settings.shows(topic.name()))
-                .sorted(settings.sort().order(settings.reversed()))
-                .toList();
+        var topics = settings.shown(view.topics());
         if (!topics.isEmpty()) {
             blocks.add(TOPICS.grid(topics, wide));
         }
