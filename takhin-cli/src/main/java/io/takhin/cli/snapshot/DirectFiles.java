@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Access to files without the page cache. Adding pages takes more time than reading from or writing to a fast disk, and
@@ -44,5 +46,14 @@ final class DirectFiles {
                 .slice();
         HugePages.move(buffer);
         return buffer;
+    }
+
+    /** Waits for a read or write on another thread, and throws its failure. */
+    static void await(CompletableFuture<Void> transfer) throws IOException {
+        try {
+            transfer.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        }
     }
 }

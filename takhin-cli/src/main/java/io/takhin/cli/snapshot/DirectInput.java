@@ -55,11 +55,7 @@ final class DirectInput extends InputStream {
     /** Whether there are bytes in the current buffer, after waiting for the next one if necessary. */
     private boolean fill() throws IOException {
         if (!current.hasRemaining()) {
-            try {
-                reading.join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
-            }
+            DirectFiles.await(reading);
             var consumed = current.clear();
             current = next.flip();
             next = consumed;

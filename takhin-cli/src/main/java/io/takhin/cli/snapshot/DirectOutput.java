@@ -58,7 +58,7 @@ final class DirectOutput extends OutputStream {
             filling.put(source, offset + done, count);
             done += count;
             if (!filling.hasRemaining()) {
-                awaitWriter();
+                DirectFiles.await(writing);
                 var full = filling.flip();
                 long at = position;
                 writing = CompletableFuture.runAsync(() -> writeBlocks(full, at), writer);
@@ -71,17 +71,9 @@ final class DirectOutput extends OutputStream {
 
     /** Writes everything and syncs the file. */
     void sync() throws IOException {
-        awaitWriter();
+        DirectFiles.await(writing);
         writeAll(file, filling.duplicate().flip(), position);
         file.force(true);
-    }
-
-    private void awaitWriter() throws IOException {
-        try {
-            writing.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
-        }
     }
 
     private void writeBlocks(ByteBuffer bytes, long at) {
