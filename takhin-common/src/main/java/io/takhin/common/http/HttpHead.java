@@ -4,9 +4,7 @@ import io.takhin.common.config.Limit;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -136,8 +134,7 @@ public record HttpHead(String first, List<Field> fields) {
 
         @Nullable
         String next() throws IOException {
-            var line = new byte[256];
-            int length = 0;
+            var line = new StringBuilder();
             while (true) {
                 int b = in.read();
                 if (b < 0) {
@@ -150,16 +147,13 @@ public record HttpHead(String first, List<Field> fields) {
                     throw new HttpFormatException(431, "the head is larger than " + BYTES_MAX + " bytes");
                 }
                 if (b == '\n') {
-                    int end = length > 0 && line[length - 1] == '\r' ? length - 1 : length;
-                    return new String(line, 0, end, StandardCharsets.ISO_8859_1);
+                    var text = line.toString();
+                    return text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
                 }
                 if (b == 0) {
                     throw new HttpFormatException(400, "a zero byte in the head");
                 }
-                if (length == line.length) {
-                    line = Arrays.copyOf(line, length * 2);
-                }
-                line[length++] = (byte) b;
+                line.append((char) b); // ISO 8859-1
             }
         }
     }
