@@ -1,7 +1,6 @@
 package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.net.BytePool;
@@ -76,22 +75,10 @@ final class ReplyMemory {
     byte[] counted(String method, byte[] json, long reserved, BytePool.Arrival memory) throws InterruptedIOException {
         long missing = (long) json.length * BUFFER_FACTOR - Math.max(reserved, SMALL_BYTES);
         if (missing > 0) {
-            add(missing, memory);
+            CountedInput.reserve(memory, missing, TIMEOUT);
         }
         built(method, json.length);
         return json;
-    }
-
-    private static void add(long bytes, BytePool.Arrival memory) throws InterruptedIOException {
-        try {
-            if (!memory.add(bytes, TIMEOUT)) {
-                throw TakhinException.of(
-                        ErrorCode.OVERLOADED, "timed out after " + TIMEOUT.toSeconds() + "s waiting for memory");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for memory");
-        }
     }
 
     /** Records the size of a reply. */
