@@ -7,7 +7,6 @@ import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.net.BytePool;
 import io.takhin.common.security.Acl;
 import io.takhin.daemon.admin.AdminOptions;
 import io.takhin.daemon.admin.AdminPorts;
@@ -20,12 +19,8 @@ import io.takhin.daemon.admin.http.HttpExchange;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.port.Metadata;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.log.ClientAppends;
-import io.takhin.daemon.port.log.TopicConfigRules;
-import io.takhin.daemon.port.security.AuditTrail;
-import io.takhin.daemon.port.security.Quotas;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -33,25 +28,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Opens produce streams: resolves the topic and the producer id, and starts a session. */
-final class ProduceHandler implements Streams.StreamHandler {
-
-    private final Supplier<? extends Metadata> backend;
-    private final boolean autoCreate;
-    private final BytePool inFlight;
-    private final TopicConfigRules rules;
-    private final ClientAppends appends;
-    private final AuditTrail audit;
-    private final Quotas quotas;
-
-    ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appends, AdminSecurity security) {
-        this.audit = security.audit();
-        this.quotas = security.quotas();
-        this.backend = ports.backend();
-        this.appends = appends;
-        this.autoCreate = options.autoCreate();
-        this.inFlight = options.memory().produce();
-        this.rules = ports.rules();
-    }
+record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appends, AdminSecurity security)
+        implements Streams.StreamHandler {
 
     @Override
     public void serve(HttpExchange exchange, Supplier<Permits> permits) throws IOException {
@@ -67,46 +45,49 @@ final class ProduceHandler implements Streams.StreamHandler {
                 topic.partitionCount(),
                 producerId(open, call),
                 0,
-                Math.min(rules.batchBytesMax(topic.configs()), Frame.BATCHES_BYTES_MAX));
+                Math.min(ports.rules().batchBytesMax(topic.configs()), Frame.BATCHES_BYTES_MAX));
         new ProduceSession(
                         exchange,
                         access,
                         target,
                         open.durable(),
                         frames,
-                        inFlight,
-                        bytes -> quotas.delayAppend(caller, bytes))
+                        options.memory().produce(),
+                        bytes -> security.quotas().delayAppend(caller, bytes))
                 .run(opened);
     }
 
     private TopicState topic(String name, Call call, Supplier<Permits> permits) {
-        var found = call.outcome(backend.get().topic(name, call.left()));
-        if (autoCreate
+        var backend = ports.backend().get();
+        var found = call.outcome(backend.topic(name, call.left()));
+        if (options.autoCreate()
                 && found instanceof Outcome.Rejected<TopicState>(Rejection(var reason, var message, var _))
                 && reason == Rejection.Reason.UNKNOWN_TOPIC) {
             permits.get().requireTopicCreation(name);
-            quotas.requireTopicChange(permits.get().caller(), 1);
+            security.quotas().requireTopicChange(permits.get().caller(), 1);
             var wanted = new NewTopic(name, NewTopic.DEFAULT, NewTopic.DEFAULT, Map.of());
-            var created = call.outcome(backend.get().createTopic(wanted, call.options(false)));
+            var created = call.outcome(backend.createTopic(wanted, call.options(false)));
             if (!(created instanceof Outcome.Rejected<TopicState>)) {
                 var applied = created instanceof Outcome.Done<TopicState> ? Applied.YES : Applied.UNKNOWN;
-                audit.changed(permits.get().caller(), AdminMethods.TOPIC_CREATE.name(), List.of(name), applied);
+                security.audit()
+                        .changed(permits.get().caller(), AdminMethods.TOPIC_CREATE.name(), List.of(name), applied);
             }
             // Another client may have created it meanwhile.
             return created instanceof Outcome.Rejected<TopicState>(Rejection(var why, var text, var _))
                             && why == Rejection.Reason.TOPIC_EXISTS
-                    ? call.read(backend.get().topic(name, call.left()))
+                    ? call.read(backend.topic(name, call.left()))
                     : Call.value(created, Applied.UNKNOWN);
         }
         return Call.value(found, Applied.NO);
     }
 
     private long producerId(ProduceOpen open, Call call) {
+        var backend = ports.backend().get();
         var known = open.producerId();
         if (known == null) {
-            return call.change(backend.get().allocateProducerIds(1)).first();
+            return call.change(backend.allocateProducerIds(1)).first();
         }
-        if (known < 0 || known >= backend.get().metadata().nextProducerId()) {
+        if (known < 0 || known >= backend.metadata().nextProducerId()) {
             throw TakhinException.of(ErrorCode.USAGE, "producer id " + known + " was never allocated");
         }
         return known;

@@ -17,17 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Determines where a consume stream starts and ends in each partition. */
-final class Ranges {
-
-    private final Offsets offsets;
-    private final ConsumeRequest request;
-    private final Call call;
-
-    Ranges(Partitions backend, ConsumeRequest request, Call call) {
-        this.offsets = new Offsets(backend);
-        this.request = request;
-        this.call = call;
-    }
+record Ranges(Partitions backend, ConsumeRequest request, Call call) {
 
     /**
      * Creates a cursor for each requested partition, ordered by topic and partition, and the description for the
@@ -47,6 +37,7 @@ final class Ranges {
                 names.add(topic.name());
             }
         }
+        var offsets = new Offsets(backend);
         var available = offsets.ranges(ids, isolation, call);
         var starts = offsets.resolve(ids, available, request.from(), call);
         var to = request.to();
