@@ -4,7 +4,6 @@ import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
 import io.takhin.daemon.admin.UnaryHandler;
-import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
@@ -76,7 +75,7 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroup
             var partition = shown.get(i);
             @Nullable Long offset = committed.get(partition);
             var range = ranges.get(i);
-            boolean any = call.read(unread.get(i).thenApply(Outcome::done));
+            boolean any = call.result(unread.get(i));
             partitions.add(new ConsumerGroupLag.Partition(
                     partition.topic(),
                     partition.partition(),

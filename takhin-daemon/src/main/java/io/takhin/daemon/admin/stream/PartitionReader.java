@@ -81,14 +81,12 @@ final class PartitionReader implements AutoCloseable {
     }
 
     private PartitionStatus status(Cursor cursor) {
-        return switch (Call.within(READ_TIMEOUT).outcome(partitions.fetchStatus(cursor.partition))) {
-            case Outcome.Done<PartitionStatus>(var status) -> status;
-            case Outcome.Rejected<PartitionStatus>(Rejection(var reason, var message, var _))
-            when reason == Rejection.Reason.UNKNOWN_TOPIC || reason == Rejection.Reason.UNKNOWN_PARTITION ->
-                throw TakhinException.of(ErrorCode.NOT_FOUND, cursor.name + " was deleted");
-            case Outcome.Rejected<PartitionStatus> rejected -> Call.value(rejected, Applied.NO);
-            case Outcome.Unknown<PartitionStatus> unknown -> Call.value(unknown, Applied.NO);
-        };
+        var outcome = Call.within(READ_TIMEOUT).outcome(partitions.fetchStatus(cursor.partition));
+        if (outcome instanceof Outcome.Rejected<PartitionStatus>(Rejection(var reason, var _, var _))
+                && (reason == Rejection.Reason.UNKNOWN_TOPIC || reason == Rejection.Reason.UNKNOWN_PARTITION)) {
+            throw TakhinException.of(ErrorCode.NOT_FOUND, cursor.name + " was deleted");
+        }
+        return Call.value(outcome, Applied.NO);
     }
 
     private Optional<Batches> visible(Cursor cursor, ReadResult result) throws IOException, InterruptedException {
