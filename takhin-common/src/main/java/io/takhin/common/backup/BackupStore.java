@@ -161,7 +161,7 @@ public final class BackupStore {
     }
 
     /** The objects of a partition. */
-    PartitionObjects partition(PartitionId partition) throws IOException {
+    public PartitionObjects partition(PartitionId partition) throws IOException {
         var prefix = BackupKeys.records(clusterId, partition);
         var objects = new ArrayList<StoredObject>();
         store.list(prefix, objects::add);

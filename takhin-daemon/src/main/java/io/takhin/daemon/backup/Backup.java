@@ -3,8 +3,6 @@ package io.takhin.daemon.backup;
 import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.backup.BackupKeys;
 import io.takhin.common.backup.BackupProgress;
-import io.takhin.common.backup.Sealed;
-import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.net.BandwidthLimit;
 import io.takhin.daemon.core.Outcome;
@@ -18,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -218,8 +215,7 @@ public final class Backup implements AutoCloseable {
         if (untilMs - publishedMs > context.interval().toMillis() / 2) {
             var key =
                     BackupKeys.node(context.clusterId(), context.log().cluster().nodeId());
-            var progress = ByteBuffer.wrap(RecordJson.toBytes(new BackupProgress(BackupProgress.VERSION, untilMs)));
-            context.store().put(key, Sealed.write(key, List.of(progress), context.secret()));
+            context.put(key, new BackupProgress(BackupProgress.VERSION, untilMs));
             publishedMs = untilMs;
         }
     }

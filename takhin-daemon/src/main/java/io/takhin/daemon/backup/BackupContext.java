@@ -2,12 +2,17 @@ package io.takhin.daemon.backup;
 
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.Sealed;
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.log.TopicConfigRules;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -34,6 +39,12 @@ record BackupContext(
     /** What the store has of this cluster. */
     BackupStore stored() {
         return new BackupStore(store, clusterId, secret);
+    }
+
+    /** Stores a record as sealed JSON. */
+    void put(String key, Record content) throws IOException {
+        var json = ByteBuffer.wrap(RecordJson.toBytes(content));
+        store.put(key, Sealed.write(key, List.of(json), secret));
     }
 
     /** Whether this node leads the cluster's metadata. */

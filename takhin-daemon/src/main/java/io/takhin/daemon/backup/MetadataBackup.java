@@ -3,9 +3,7 @@ package io.takhin.daemon.backup;
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.backup.BackupKeys;
 import io.takhin.common.backup.BackupMetadata;
-import io.takhin.common.backup.Sealed;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.json.RecordJson;
 import io.takhin.common.snapshot.SnapshotHeader;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -13,7 +11,6 @@ import io.takhin.daemon.core.security.ClientQuota;
 import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.port.Subscription;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
@@ -88,9 +85,7 @@ final class MetadataBackup {
                 && !describe(change.image, highestTerm, newestMs).equals(stored)) {
             long atMs = Math.max(newestMs + 1, change.atMs);
             var current = describe(change.image, highestTerm, atMs);
-            var key = BackupKeys.metadata(context.clusterId(), atMs);
-            var json = ByteBuffer.wrap(RecordJson.toBytes(current));
-            context.store().put(key, Sealed.write(key, List.of(json), context.secret()));
+            context.put(BackupKeys.metadata(context.clusterId(), atMs), current);
             stored = current;
         }
     }

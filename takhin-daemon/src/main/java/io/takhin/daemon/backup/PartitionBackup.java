@@ -2,16 +2,13 @@ package io.takhin.daemon.backup;
 
 import io.takhin.common.backup.BackupKeys;
 import io.takhin.common.backup.BackupKeys.History;
-import io.takhin.common.backup.PartitionObjects;
 import io.takhin.common.backup.RecordObject;
 import io.takhin.common.backup.StoredRange;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.store.StoredObject;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.log.PartitionStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +130,7 @@ final class PartitionBackup {
         complete = true;
         if (unjoined >= SmallObjects.COUNT && stored != null) {
             unjoined = 0;
-            var newest = objects().histories().lastEntry();
+            var newest = context.stored().partition(id).histories().lastEntry();
             if (newest != null) {
                 SmallObjects.join(context, id, newest);
             }
@@ -141,7 +138,8 @@ final class PartitionBackup {
     }
 
     private void list() throws IOException {
-        var newest = Optional.ofNullable(objects().histories().lastEntry());
+        var newest =
+                Optional.ofNullable(context.stored().partition(id).histories().lastEntry());
         unjoined = newest.map(history -> history.getValue().size()).orElse(0);
         stored = newest.map(StoredHistory::of).orElse(null);
         listed = true;
@@ -158,13 +156,6 @@ final class PartitionBackup {
                 () -> StoredHistory.begin(new History(beganMs, status.highWatermark()), status.startOffset()));
         stored = known;
         return known;
-    }
-
-    private PartitionObjects objects() throws IOException {
-        var prefix = BackupKeys.records(context.clusterId(), id);
-        var objects = new ArrayList<StoredObject>();
-        context.store().list(prefix, objects::add);
-        return PartitionObjects.of(prefix, objects);
     }
 
     private StoredHistory put(StoredHistory known, long nowStart, long end, long nowMs, ByteBuffer batches)
