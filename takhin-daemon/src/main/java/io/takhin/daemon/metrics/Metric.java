@@ -267,11 +267,4 @@ enum Metric {
     List<String> labels() {
         return labels;
     }
-
-    /** The unit: seconds, bytes, records or entries; empty if the metric has none. */
-    String unit() {
-        var base = id.endsWith("_total") ? id.substring(0, id.length() - "_total".length()) : id;
-        var last = base.substring(base.lastIndexOf('_') + 1);
-        return List.of("seconds", "bytes", "records", "entries").contains(last) ? last : "";
-    }
 }

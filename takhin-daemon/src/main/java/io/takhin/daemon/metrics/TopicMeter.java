@@ -60,8 +60,6 @@ final class TopicMeter {
      */
     record Counts(long recordsIn, long bytesIn, long bytesOut, long errors) {
 
-        static final Counts NONE = new Counts(0, 0, 0, 0);
-
         Counts plus(Counts other) {
             return new Counts(
                     recordsIn + other.recordsIn,

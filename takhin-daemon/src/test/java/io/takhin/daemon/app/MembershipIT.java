@@ -215,8 +215,8 @@ class MembershipIT {
             // When
             cluster.call(1, AdminMethods.LEADER_TRANSFER, new LeaderTransfer.Request("2", false));
             var moved = cluster.call(2, AdminMethods.LEADER_SHOW, new LeaderShow.Request());
-            var drained = cluster.call(3, AdminMethods.SERVER_DRAIN, new ServerDrain.Request("2", true, false));
-            var again = cluster.call(3, AdminMethods.SERVER_DRAIN, new ServerDrain.Request("2", true, false));
+            var drained = cluster.call(3, AdminMethods.SERVER_DRAIN, new ServerDrain.Request("2", true, false, null));
+            var again = cluster.call(3, AdminMethods.SERVER_DRAIN, new ServerDrain.Request("2", true, false, null));
             var unreachable = assertThrows(
                     TakhinException.class,
                     () -> cluster.call(

@@ -47,7 +47,7 @@ class HistoryTest {
     void keepsAnHour() {
         // When
         for (int n = 0; n <= 2 * History.POINTS; n++) {
-            history.add(new History.Reading(n * 5000L, Counts.NONE, Latency.NONE, DISK));
+            history.add(new History.Reading(n * 5000L, new Counts(0, 0, 0, 0), Latency.NONE, DISK));
         }
 
         // Then

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,13 @@ class MetricsReferenceTest {
     private static String row(Metric metric) {
         var labels = metric.labels().stream().map(label -> "`" + label + "`").collect(Collectors.joining(", "));
         return "| `%s` | %s | %s | %s | %s |%n"
-                .formatted(metric.id(), metric.type().label(), metric.unit(), labels, metric.help());
+                .formatted(metric.id(), metric.type().label(), unit(metric.id()), labels, metric.help());
+    }
+
+    /** The unit: seconds, bytes, records or entries; empty if the metric has none. */
+    private static String unit(String id) {
+        var base = id.endsWith("_total") ? id.substring(0, id.length() - "_total".length()) : id;
+        var last = base.substring(base.lastIndexOf('_') + 1);
+        return List.of("seconds", "bytes", "records", "entries").contains(last) ? last : "";
     }
 }

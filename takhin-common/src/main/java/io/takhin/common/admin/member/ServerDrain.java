@@ -20,13 +20,7 @@ public final class ServerDrain {
             boolean dryRun,
 
             @Doc("Whether its replicas of data groups move to other nodes as well; absent for no.") @Nullable
-            Boolean data) {
-
-        /** Keeps the replicas. */
-        public Request(String id, boolean drained, boolean dryRun) {
-            this(id, drained, dryRun, null);
-        }
-    }
+            Boolean data) {}
 
     @Doc("The state of the node after the request.")
     public record Reply(
