@@ -166,11 +166,7 @@ final class Consumption {
     private boolean next(Range range) throws IOException {
         try {
             return reader.next(record);
-        } catch (TakhinException e) {
-            flush();
-            throw e;
         } catch (IOException e) {
-            flush();
             var message = "topic " + range.topic() + ", partition " + range.partition() + ": " + e.getMessage();
             throw TakhinException.of(ErrorCode.BAD_DATA, message, e)
                     .withHint("see: takhin topic describe " + range.topic());
