@@ -22,23 +22,19 @@ public record SnapshotCheckCommand(boolean whole) implements Command {
 
     @Override
     public Description description() {
-        return whole
+        var builder = whole
                 ? Description.of("snapshot verify", "verify every checksum of a snapshot file")
                         .details("Reads the whole file. Exits 12 if a checksum does not match or the file is"
                                 + " truncated.")
-                        .arguments(FILE)
-                        .exits(ExitCode.NOT_FOUND, ExitCode.BAD_DATA)
                         .example("takhin snapshot verify backup.tks", "check a backup")
-                        .output(SnapshotFile.class)
-                        .build()
                 : Description.of("snapshot inspect", "list the contents of a snapshot file")
                         .details("Prints the partitions and their offsets from the header of the file, without"
                                 + " reading the records.")
-                        .arguments(FILE)
-                        .exits(ExitCode.NOT_FOUND, ExitCode.BAD_DATA)
-                        .example("takhin snapshot inspect backup.tks", "list its partitions")
-                        .output(SnapshotFile.class)
-                        .build();
+                        .example("takhin snapshot inspect backup.tks", "list its partitions");
+        return builder.arguments(FILE)
+                .exits(ExitCode.NOT_FOUND, ExitCode.BAD_DATA)
+                .output(SnapshotFile.class)
+                .build();
     }
 
     @Override

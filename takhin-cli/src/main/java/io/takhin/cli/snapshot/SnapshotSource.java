@@ -79,21 +79,22 @@ final class SnapshotSource {
 
     /** Whether the answering node omits the markers of transactions, so that these are open after a restore. */
     boolean omitsMarkers() {
-        return client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), left())
-                .version()
-                .startsWith("0.1.");
+        return info().version().startsWith("0.1.");
     }
 
     String clusterId() {
-        return client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), left())
-                .clusterId();
+        return info().clusterId();
+    }
+
+    private ClusterInfo info() {
+        return client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), left());
     }
 
     /** Describes the cluster and pins the end offsets of all partitions. */
     SnapshotHeader header() {
         var all = client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(true), left())
                 .all("a snapshot");
-        var info = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), left());
+        var info = info();
         // Read before the records, whose leader epochs can be newer; batches carry their own epochs.
         long term = client.call(AdminMethods.LEADER_SHOW, new LeaderShow.Request(), left()).groups().stream()
                 .mapToLong(LeaderShow.GroupLeader::term)
