@@ -11,7 +11,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.Reader;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -57,9 +56,8 @@ final class Batch {
 
     /** Runs commands as they arrive. */
     void runStream(InputStream in) throws IOException, InterruptedException {
-        Reader reader = new InputStreamReader(in, StandardCharsets.UTF_8);
-        var buffered = new BufferedReader(reader);
-        for (var item = next(buffered); item.isPresent(); item = next(buffered)) {
+        var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+        for (var item = next(reader); item.isPresent(); item = next(reader)) {
             check(item.get());
             run(item.get(), InputStream.nullInputStream());
         }

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -71,15 +70,11 @@ record LiveNames(Supplier<Target> target) implements Suggestions.Names {
             return files.filter(file -> !directoriesOnly || Files.isDirectory(file))
                     .filter(file -> !Files.isDirectory(file) || Files.isReadable(file))
                     .limit(FILES_MAX)
-                    .map(file -> parent + name(file) + (Files.isDirectory(file) ? "/" : ""))
+                    .map(file -> parent + file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
                     .sorted()
                     .toList();
         } catch (IOException | InvalidPathException e) {
             return List.of(); // an unreadable directory has no candidates
         }
-    }
-
-    private static String name(Path file) {
-        return Optional.ofNullable(file.getFileName()).map(Path::toString).orElse("");
     }
 }
