@@ -80,9 +80,13 @@ public final class BackupKeys {
         /** Reads a name; empty if it is another one. */
         public static Optional<History> of(String name) {
             var found = NAME.matcher(name);
-            return found.matches()
-                    ? Optional.of(new History(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))))
-                    : Optional.empty();
+            try {
+                return found.matches()
+                        ? Optional.of(new History(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))))
+                        : Optional.empty();
+            } catch (NumberFormatException e) {
+                return Optional.empty();
+            }
         }
     }
 }

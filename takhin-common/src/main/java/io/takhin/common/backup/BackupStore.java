@@ -205,12 +205,14 @@ public final class BackupStore {
             String records, List<StoredObject> objects, BiConsumer<PartitionId, PartitionObjects> each) {
         var prefix = prefix(records, objects.getFirst());
         var names = prefix.substring(records.length()).split("/", -1);
+        PartitionId partition;
         try {
-            var partition = new PartitionId(TopicId.parse(names[0]), Integer.parseInt(names[1]));
-            each.accept(partition, PartitionObjects.of(prefix, objects));
+            partition = new PartitionId(TopicId.parse(names[0]), Integer.parseInt(names[1]));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             // Not written by takhin.
+            return;
         }
+        each.accept(partition, PartitionObjects.of(prefix, objects));
     }
 
     /** The key up to the partition. */
