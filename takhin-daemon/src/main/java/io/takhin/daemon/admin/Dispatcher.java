@@ -154,14 +154,16 @@ final class Dispatcher implements HttpHandler {
     private void forward(HttpExchange exchange, Permits permits, String target) throws IOException {
         int slash = target.indexOf('/');
         var route = routes.forwarded(AdminMethods.PATH_PREFIX + target.substring(slash + 1));
-        if (slash < 0 || route.isEmpty()) {
-            throw unknown(exchange.path());
-        }
+        int node;
         try {
-            unary(exchange, permits, route.get(), OptionalInt.of(Integer.parseUnsignedInt(target.substring(0, slash))));
+            node = Integer.parseInt(target.substring(0, Math.max(0, slash)));
         } catch (NumberFormatException e) {
             throw unknown(exchange.path());
         }
+        if (node < 0 || route.isEmpty()) {
+            throw unknown(exchange.path());
+        }
+        unary(exchange, permits, route.get(), OptionalInt.of(node));
     }
 
     private <Q extends Record, R extends Record> void unary(

@@ -1,5 +1,9 @@
 package io.takhin.daemon.admin.group;
 
+import java.util.LinkedHashMap;
+import io.takhin.common.model.PartitionId;
+import java.util.SequencedMap;
+
 import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
@@ -47,20 +51,21 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroup
         shown.addAll(committed.keySet());
         shown.removeIf(partition -> !requested.isEmpty() && !requested.contains(partition.topic()));
         shown.addAll(groups.ofTopics(requested));
-        shown.removeIf(partition -> groups.partition(partition).isEmpty());
-        var partitions = partitions(List.copyOf(shown), readers, committed, call);
+        // Looked up once, because topics can be deleted meanwhile.
+        var existing = new LinkedHashMap<NamedPartition, PartitionId>();
+        shown.forEach(partition -> groups.partition(partition).ifPresent(id -> existing.put(partition, id)));
+        var partitions = partitions(existing, readers, committed, call);
         return new ConsumerGroupLag.Reply(
                 request.name(), found.group().state(), ConsumerGroupLag.total(partitions), partitions);
     }
 
     private List<ConsumerGroupLag.Partition> partitions(
-            List<NamedPartition> shown,
+            SequencedMap<NamedPartition, PartitionId> existing,
             Map<NamedPartition, String> readers,
             Map<NamedPartition, Long> committed,
             Call call) {
-        var ids = shown.stream()
-                .flatMap(partition -> groups.partition(partition).stream())
-                .toList();
+        var shown = List.copyOf(existing.keySet());
+        var ids = List.copyOf(existing.values());
         var ranges = offsets.ranges(ids, Isolation.READ_UNCOMMITTED, call);
         var unread = new ArrayList<CompletableFuture<Boolean>>();
         for (int i = 0; i < ids.size(); i++) {
