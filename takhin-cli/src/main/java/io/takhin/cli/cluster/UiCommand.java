@@ -1,5 +1,7 @@
 package io.takhin.cli.cluster;
 
+import io.takhin.common.admin.client.Endpoint;
+
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
@@ -39,7 +41,12 @@ public record UiCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var address = HostPort.parse(reachable(invocation));
+        var endpoint = Endpoint.parse(reachable(invocation));
+        if (endpoint.isLocal()) {
+            throw TakhinException.of(ErrorCode.USAGE, "a browser can't open " + endpoint)
+                    .withHint("give the node's admin address: takhin ui --bootstrap HOST:PORT");
+        }
+        var address = new HostPort(endpoint.host(), endpoint.port());
         var url = scheme(address, invocation.globals()) + "://" + address + "/";
         if (invocation.console().attached().out()) {
             open(url, invocation.console());

@@ -49,6 +49,19 @@ class UiCommandTest {
     }
 
     @Test
+    void refusesAUnixSocket() {
+        // Given
+        var cli = new CliRun(failing(ErrorCode.UNAUTHENTICATED));
+
+        // When
+        var code = cli.run("ui", "--bootstrap", "unix:/data/admin.sock");
+
+        // Then
+        assertEquals("", cli.out());
+        assertEquals(ExitCode.USAGE, code);
+    }
+
+    @Test
     void usesTlsForOtherMachinesWhoseAuthorityIsKnown(@TempDir Path directory) throws IOException {
         // Given
         var authority = Files.writeString(directory.resolve("ca.pem"), "a certificate");

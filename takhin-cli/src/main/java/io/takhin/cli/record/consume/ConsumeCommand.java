@@ -101,6 +101,7 @@ public record ConsumeCommand(Clients clients) implements Command {
     private static final Option<Boolean> WAIT_TOPIC =
             Option.flag("--wait-topic", "wait for topics that do not exist yet");
 
+    private static final String REGISTRY_VARIABLE = "TAKHIN_SCHEMA_REGISTRY";
     private static final int TAIL_MAX = 100_000;
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FOR_EVER = Duration.ofDays(365);
@@ -208,7 +209,8 @@ public record ConsumeCommand(Clients clients) implements Command {
         var env = invocation.console().env();
         var registry = invocation
                 .get(SCHEMA_REGISTRY)
-                .or(() -> Optional.ofNullable(env.get("TAKHIN_SCHEMA_REGISTRY")).map(Values::url))
+                .or(() -> Optional.ofNullable(env.get(REGISTRY_VARIABLE)).filter(url -> !url.isEmpty())
+.flatMap(url -> Values.read(REGISTRY_VARIABLE, SCHEMA_REGISTRY.reader(), List.of(url))))
                 .orElseThrow(() -> TakhinException.of(
                         ErrorCode.USAGE, "--decode needs --schema-registry URL or TAKHIN_SCHEMA_REGISTRY"));
         return DecodingWriter.of(writer, registry, env);

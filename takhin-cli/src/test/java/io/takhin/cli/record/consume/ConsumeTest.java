@@ -43,6 +43,19 @@ class ConsumeTest {
     }
 
     @Test
+    void refusesAnInvalidAddressOfTheSchemaRegistryInTheEnvironment() {
+        // Given
+        var cli = new CliRun(tenRecords().client()).env("TAKHIN_SCHEMA_REGISTRY", "no url");
+
+        // When
+        var code = cli.run("consume", "t", "--decode");
+
+        // Then
+        assertEquals(ExitCode.USAGE, code, cli.err());
+        assertTrue(cli.err().contains("TAKHIN_SCHEMA_REGISTRY: "), cli.err());
+    }
+
+    @Test
     void stopsAfterTheNumberOfRecordsAskedFor() {
         // Given
         var topics = tenRecords();
