@@ -12,7 +12,6 @@ import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.log.FailedLogDirectories;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.KafkaPartitionLog.Checkpoints;
 import io.takhin.daemon.storage.log.LogAppender;
@@ -98,7 +97,7 @@ public final class KafkaLogStore implements LogStore {
         this.rules = rules;
         this.factory = factory;
         this.trash = new TrashDirectory(options.directory(), scheduler, time);
-        this.opener = new LogOpener(options, rules, time, new FailedLogDirectories());
+        this.opener = new LogOpener(options, rules, time);
         var producers = new LogProducers(limit, options.producerIdExpiry());
         this.appender = new LogAppender(options.decompressedBytesMax(), producers);
         this.files = new StoreCheckpoints(options.directory());
@@ -128,7 +127,7 @@ public final class KafkaLogStore implements LogStore {
     @Override
     public void open(Collection<TopicState> topics, Progress progress) throws IOException {
         begin(topics);
-        for (var stray : new OrphanedLogs(options.directory(), topics).find()) {
+        for (var stray : OrphanedLogs.find(options.directory(), topics)) {
             trash.takeStray(stray);
         }
         open(topics, _ -> true, Map.of(), progress, (_, failure) -> {
@@ -180,10 +179,8 @@ public final class KafkaLogStore implements LogStore {
             }
             progress.opened(openedCount.incrementAndGet(), pending.size());
         });
-        flusher.syncDirectories(topics.stream()
-                .map(topic -> options.directory().resolve(topic.id().toString()))
-                .filter(Files::exists)
-                .toList());
+        flusher.syncDirectories(
+                topics.stream().map(opener::directory).filter(Files::exists).toList());
         DurableFiles.syncDirectory(options.directory());
         maintenance.expireProducers();
         maintenance.start(scheduler, cleanerThread, options);
@@ -229,7 +226,7 @@ public final class KafkaLogStore implements LogStore {
             }
         }
         if (created) {
-            unsynced.add(options.directory().resolve(topic.id().toString()));
+            unsynced.add(opener.directory(topic));
             unsynced.add(options.directory());
         }
         return failures;
@@ -291,7 +288,7 @@ public final class KafkaLogStore implements LogStore {
         }
         // The files of an empty log need no sync: missing ones are created again, and the first flush syncs their
         // directory.
-        DurableFiles.syncDirectory(options.directory().resolve(topic.id().toString()));
+        DurableFiles.syncDirectory(opener.directory(topic));
         DurableFiles.syncDirectory(options.directory());
     }
 
@@ -341,10 +338,7 @@ public final class KafkaLogStore implements LogStore {
     @Override
     public void delete(TopicState topic) throws IOException {
         topics.remove(topic.id());
-        delete(
-                topic,
-                topic.partitions().toList(),
-                List.of(options.directory().resolve(topic.id().toString())));
+        delete(topic, topic.partitions().toList(), List.of(opener.directory(topic)));
     }
 
     /** See {@link ReplicaStore#remove}. */

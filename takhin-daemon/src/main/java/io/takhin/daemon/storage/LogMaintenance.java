@@ -112,7 +112,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
     }
 
     @Override
-    public void startOffsetMoved(PartitionId partition, long startOffset) throws IOException {
+    public void startOffsetMoved() throws IOException {
         checkpoint();
     }
 

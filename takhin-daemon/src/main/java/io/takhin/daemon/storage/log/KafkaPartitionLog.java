@@ -68,7 +68,7 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
     /** What the store persists about each log. */
     public interface Checkpoints {
         /** Called after the start offset has advanced. Returns once the new one is durable. */
-        void startOffsetMoved(PartitionId partition, long startOffset) throws IOException;
+        void startOffsetMoved() throws IOException;
 
         /**
          * Runs a truncation while no checkpoint is written. First lowers the recovery point on disk to {@code offset}.
@@ -183,7 +183,7 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
         } catch (KafkaStorageException e) {
             throw failed("trim to offset " + beforeOffset, e);
         }
-        checkpoints.startOffsetMoved(id, log.logStartOffset());
+        checkpoints.startOffsetMoved();
         return Outcome.done(log.logStartOffset());
     }
 
@@ -305,9 +305,10 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
         return Outcome.reject(UNKNOWN_PARTITION, "the topic was deleted");
     }
 
-    private IOException failed(String action, Exception e) {
+    IOException failed(String action, Exception e) {
+        var kind = e instanceof IOException || e instanceof KafkaStorageException ? " failed in " : " was rejected in ";
         // Kafka's message names the directory again, but not the cause.
         var cause = e.getCause() == null ? e : e.getCause();
-        return new IOException(action + " failed in " + log.dir() + ": " + cause.getMessage(), e);
+        return new IOException(action + kind + log.dir() + ": " + cause.getMessage(), e);
     }
 }

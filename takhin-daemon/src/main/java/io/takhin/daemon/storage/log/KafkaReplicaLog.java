@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -200,12 +199,5 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
     @Override
     public long deleteRetentionMs() {
         return requestedConfig.get().deleteRetentionMs;
-    }
-
-    private IOException failed(String action, KafkaException e) {
-        var kind = e instanceof KafkaStorageException ? " failed in " : " was rejected in ";
-        // Kafka's message names the directory again, but not the cause.
-        var cause = e.getCause() == null ? e : e.getCause();
-        return new IOException(action + kind + unified().dir() + ": " + cause.getMessage(), e);
     }
 }

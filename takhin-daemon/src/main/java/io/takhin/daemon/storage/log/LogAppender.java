@@ -49,7 +49,7 @@ public final class LogAppender {
         long endBefore = log.logEndOffset();
         try {
             int first = (int) BatchFormat.sizeAt(batches, batches.position());
-            var appended = appendOne(log, slice(batches, batches.position(), first), origin, leaderEpoch);
+            var appended = appendOne(log, batches.slice(batches.position(), first), origin, leaderEpoch);
             return Outcome.done(
                     first == batches.remaining()
                             ? appended
@@ -75,7 +75,7 @@ public final class LogAppender {
         int at = batches.position() + firstSize;
         while (at < batches.limit()) {
             int size = (int) BatchFormat.sizeAt(batches, at);
-            last = appendOne(log, slice(batches, at, size), origin, leaderEpoch);
+            last = appendOne(log, batches.slice(at, size), origin, leaderEpoch);
             duplicate &= last.duplicate();
             at += size;
         }
@@ -111,10 +111,6 @@ public final class LogAppender {
             case CLIENT -> TransactionVersion.TV_UNKNOWN;
             case COORDINATOR -> TransactionVersion.TV_1.featureLevel();
         };
-    }
-
-    private static ByteBuffer slice(ByteBuffer batches, int at, int size) {
-        return batches.slice(at, size);
     }
 
     static org.apache.kafka.storage.internals.log.AppendOrigin kafkaOrigin(AppendOrigin origin) {

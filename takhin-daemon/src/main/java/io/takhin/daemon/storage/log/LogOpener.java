@@ -36,15 +36,14 @@ public final class LogOpener {
     private final StorageOptions options;
     private final KafkaTopicConfigRules rules;
     private final Time time;
-    private final FailedLogDirectories failures;
+    private final FailedLogDirectories failures = new FailedLogDirectories();
     private final BrokerTopicStats stats = new BrokerTopicStats();
     private final ProducerStateManagerConfig producers;
 
-    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time, FailedLogDirectories failures) {
+    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
         this.options = options;
         this.rules = rules;
         this.time = time;
-        this.failures = failures;
         // The protocol handlers verify that a transaction is open on its coordinator (KIP-890).
         this.producers = new ProducerStateManagerConfig(
                 Math.toIntExact(options.producerIdExpiry().toMillis()), false);
@@ -52,11 +51,16 @@ public final class LogOpener {
 
     /** Allows operations on a topic whose directory has failed. */
     public void forget(TopicState topic) {
-        failures.forget(options.directory().resolve(topic.id().toString()).toString());
+        failures.forget(directory(topic).toString());
+    }
+
+    /** The directory that contains those of a topic's partitions. */
+    public Path directory(TopicState topic) {
+        return options.directory().resolve(topic.id().toString());
     }
 
     public Path directory(TopicState topic, PartitionId partition) {
-        return options.directory().resolve(topic.id().toString()).resolve(topic.name() + "-" + partition.partition());
+        return directory(topic).resolve(topic.name() + "-" + partition.partition());
     }
 
     /**

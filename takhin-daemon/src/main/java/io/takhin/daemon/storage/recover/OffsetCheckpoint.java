@@ -56,18 +56,13 @@ public record OffsetCheckpoint(Path file) {
 
     /** Replaces the file atomically. The offsets are durable on return. */
     public synchronized void write(Map<PartitionId, Long> offsets) throws IOException {
+        var sorted = new TreeMap<String, Long>();
+        offsets.forEach((id, offset) -> sorted.put(id.topicId() + " " + id.partition(), offset));
         var text = new StringBuilder(HEADER);
-        new TreeMap<>(byText(offsets))
-                .forEach((partition, offset) ->
-                        text.append(partition).append(' ').append(offset).append('\n'));
+        sorted.forEach((partition, offset) ->
+                text.append(partition).append(' ').append(offset).append('\n'));
         text.append(crcLine(text.toString()));
         DurableFiles.replace(file, text.toString().getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    private static Map<String, Long> byText(Map<PartitionId, Long> offsets) {
-        var lines = new HashMap<String, Long>();
-        offsets.forEach((id, offset) -> lines.put(id.topicId() + " " + id.partition(), offset));
-        return lines;
     }
 
     private static String crcLine(String text) {

@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -19,17 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class OrphanedLogs {
 
-    private final Path directory;
-    private final Map<String, Set<String>> known = new HashMap<>();
-
-    public OrphanedLogs(Path directory, Collection<TopicState> topics) {
-        this.directory = directory;
-        for (var topic : topics) {
-            var partitions = new HashSet<String>();
-            topic.partitions().forEach(partition -> partitions.add(topic.name() + "-" + partition.partition()));
-            known.put(topic.id().toString(), partitions);
-        }
-    }
+    private OrphanedLogs() {}
 
     /** Whether a log directory contains any logs. */
     public static boolean anyIn(Path directory) throws IOException {
@@ -44,7 +32,13 @@ public final class OrphanedLogs {
                 .toList();
     }
 
-    public List<Path> find() throws IOException {
+    /** The directories of topics and partitions that are not among these topics. */
+    public static List<Path> find(Path directory, Collection<TopicState> topics) throws IOException {
+        var known = new HashMap<String, Set<String>>();
+        for (var topic : topics) {
+            var partitions = topic.partitions().map(partition -> topic.name() + "-" + partition.partition());
+            known.put(topic.id().toString(), partitions.collect(Collectors.toSet()));
+        }
         var strays = new ArrayList<Path>();
         for (var topic : directories(directory)) {
             var partitions = known.get(name(topic));
