@@ -21,6 +21,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.util.LockUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,14 +119,11 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
 
     @Override
     public void truncate(PartitionId partition, long offset, Runnable truncation) throws IOException {
-        truncating.readLock().lock();
-        try {
+        LockUtils.inReadLock(truncating, () -> {
             files.lowerRecoveryPoint(partition, offset);
             compactor.truncate(Map.of(partition, offset));
             truncation.run();
-        } finally {
-            truncating.readLock().unlock();
-        }
+        });
     }
 
     /**
@@ -172,12 +170,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
 
     /** Writes recovery points and start offsets. */
     void checkpoint() throws IOException {
-        truncating.writeLock().lock();
-        try {
-            checkpointLocked();
-        } finally {
-            truncating.writeLock().unlock();
-        }
+        LockUtils.inWriteLock(truncating, this::checkpointLocked);
     }
 
     private void checkpointLocked() throws IOException {

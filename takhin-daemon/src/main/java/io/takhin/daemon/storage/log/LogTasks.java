@@ -3,6 +3,7 @@ package io.takhin.daemon.storage.log;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.apache.kafka.server.util.LockUtils;
 import org.apache.kafka.server.util.Scheduler;
 
 /**
@@ -32,17 +33,12 @@ final class LogTasks implements Scheduler {
             return scheduler.schedule(name, task, delayMs, periodMs);
         }
         long scheduledAt = truncations();
-        return scheduler.schedule(name, () -> flush(() -> unlessTruncated(scheduledAt, task)), delayMs, periodMs);
+        return scheduler.schedule(name, () -> unlessTruncated(scheduledAt, task), delayMs, periodMs);
     }
 
     /** Runs a flush while no truncation runs. */
     void flush(Runnable flush) {
-        truncating.readLock().lock();
-        try {
-            flush.run();
-        } finally {
-            truncating.readLock().unlock();
-        }
+        LockUtils.inReadLock(truncating, flush::run);
     }
 
     /** Number of truncations so far. */
@@ -55,25 +51,19 @@ final class LogTasks implements Scheduler {
      * truncation runs meanwhile.
      */
     void unlessTruncated(long expectedTruncations, Runnable task) {
-        truncating.readLock().lock();
-        try {
+        LockUtils.inReadLock(truncating, () -> {
             if (expectedTruncations == truncations.get()) {
                 task.run();
             }
-        } finally {
-            truncating.readLock().unlock();
-        }
+        });
     }
 
     /** Runs a truncation. Cancels flushes that were scheduled before. */
     void truncate(Runnable truncation) {
-        truncating.writeLock().lock();
-        try {
+        LockUtils.inWriteLock(truncating, () -> {
             truncations.incrementAndGet();
             truncation.run();
-        } finally {
-            truncating.writeLock().unlock();
-        }
+        });
     }
 
     @Override

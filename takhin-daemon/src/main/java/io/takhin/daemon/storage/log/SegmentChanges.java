@@ -7,6 +7,8 @@ import io.takhin.daemon.storage.verify.LogVerifier;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.server.util.LockUtils;
+import org.apache.kafka.server.util.LockUtils.ThrowingRunnable;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 
@@ -45,12 +47,6 @@ public final class SegmentChanges {
     @FunctionalInterface
     interface Change<T> {
         T run() throws IOException;
-    }
-
-    /** A change without a result. */
-    @FunctionalInterface
-    interface Action {
-        void run() throws IOException;
     }
 
     /** Verifies segments before their contents are used. */
@@ -92,13 +88,8 @@ public final class SegmentChanges {
     }
 
     /** Runs a change that removes or rewrites segments. */
-    void withMaintenanceLock(Action change) throws IOException {
-        maintenance.lock();
-        try {
-            change.run();
-        } finally {
-            maintenance.unlock();
-        }
+    void withMaintenanceLock(ThrowingRunnable<IOException> change) throws IOException {
+        LockUtils.inLock(maintenance, change);
     }
 
     /**
@@ -115,12 +106,7 @@ public final class SegmentChanges {
 
     /** Stops appends, retention and compaction. Reads in progress may complete. */
     public void markDeleted() {
-        maintenance.lock();
-        try {
-            withWriteLock(() -> deleted = true);
-        } finally {
-            maintenance.unlock();
-        }
+        LockUtils.inLock(maintenance, () -> withWriteLock(() -> deleted = true));
     }
 
     public boolean isDeleted() {
