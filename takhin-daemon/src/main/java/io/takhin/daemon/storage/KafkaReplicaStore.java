@@ -6,25 +6,33 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.memory.ProducerLimit;
-import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.KafkaReplicaLog;
+import io.takhin.daemon.storage.log.LogAppender;
+import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.ReplicaValidator;
+import io.takhin.daemon.storage.recover.LastShutdown;
+import io.takhin.daemon.storage.recover.OrphanedLogs;
+import io.takhin.daemon.storage.verify.LogRepair;
+import io.takhin.daemon.storage.verify.PartitionDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -34,7 +42,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * as log entries, and every replica applies the same. Compaction removes only records that are superseded by a later
  * one with the same key, so each replica compacts independently, as in Kafka.
  */
-public final class KafkaReplicaStore implements ReplicaStore {
+public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaStore {
 
     /** Overrides the topic's own configs in the log. */
     private static final Map<String, String> NO_RETENTION = Map.of(
@@ -47,20 +55,14 @@ public final class KafkaReplicaStore implements ReplicaStore {
      * The data group decides about producers. Their state in the log is used only while a transaction is open, when it
      * does not expire, and to describe them.
      */
-    private static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
+    static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
 
-    private final KafkaLogStore store;
-    private final KafkaTopicConfigRules rules;
+    private final ReplicaValidator validator;
     private final ConcurrentMap<TopicId, Map<String, String>> requestedConfigs = new ConcurrentHashMap<>();
 
     /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
     public KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules) {
-        this(options, rules, Time.SYSTEM);
-    }
-
-    /** Creates a store. Nothing is read from disk before {@link #open}. */
-    public KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
-        this(options, rules, PRODUCER_EXPIRY, time);
+        this(options, rules, PRODUCER_EXPIRY);
     }
 
     /** Creates a store for logs that were written without consensus, whose producers are read from them. */
@@ -68,9 +70,8 @@ public final class KafkaReplicaStore implements ReplicaStore {
         this(options, rules, producerExpiry, Time.SYSTEM);
     }
 
-    private KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Duration producerExpiry, Time time) {
-        var validator = new ReplicaValidator(options.decompressedBytesMax(), time);
-        this.store = new KafkaLogStore(
+    KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Duration producerExpiry, Time time) {
+        super(
                 new StorageOptions(
                         options.directory(),
                         options.openThreads(),
@@ -84,32 +85,28 @@ public final class KafkaReplicaStore implements ReplicaStore {
                         options.scrubBytesPerSecond()),
                 rules,
                 ProducerLimit.none(),
-                time,
-                (id, opened, appender, checkpoints) -> new KafkaReplicaLog(
-                        id, opened, appender, checkpoints, validator, () -> requestedConfig(id.topicId())));
-        this.rules = rules;
+                time);
+        this.validator = new ReplicaValidator(options.decompressedBytesMax(), time);
+    }
+
+    @Override
+    KafkaPartitionLog newLog(PartitionId id, LogOpener.Opened opened, LogAppender appender) {
+        return new KafkaReplicaLog(id, opened, appender, maintenance(), validator, () -> requestedConfig(id.topicId()));
     }
 
     @Override
     public void open(Collection<TopicState> topics, Progress progress) throws IOException {
-        topics.forEach(this::rememberConfigs);
-        store.open(topics.stream().map(KafkaReplicaStore::withoutRetention).toList(), progress);
+        super.open(topics.stream().map(this::register).toList(), progress);
     }
 
     @Override
     public void create(TopicState topic) throws IOException {
-        rememberConfigs(topic);
-        store.create(withoutRetention(topic));
-    }
-
-    @Override
-    public boolean hasLogs() throws IOException {
-        return store.hasLogs();
+        super.create(register(topic));
     }
 
     @Override
     public Optional<ReplicaLog> replica(PartitionId partition) {
-        return store.log(partition).map(ReplicaLog.class::cast);
+        return log(partition).map(ReplicaLog.class::cast);
     }
 
     /**
@@ -117,74 +114,123 @@ public final class KafkaReplicaStore implements ReplicaStore {
      * {@link KafkaPartitionLog#recordedProducers}.
      */
     public Producers producers(PartitionId partition, long nowMs) throws IOException {
-        return ((KafkaPartitionLog) store.log(partition).orElseThrow()).recordedProducers(nowMs);
-    }
-
-    @Override
-    public Optional<PartitionLog> log(PartitionId partition) {
-        return store.log(partition);
-    }
-
-    @Override
-    public Set<PartitionId> partitions() {
-        return store.partitions();
+        return ((KafkaPartitionLog) log(partition).orElseThrow()).recordedProducers(nowMs);
     }
 
     @Override
     public Map<PartitionId, Exception> openAll(
-            Collection<TopicState> topics, Map<PartitionId, Long> endOffsets, Progress progress) throws IOException {
-        topics.forEach(this::rememberConfigs);
-        return store.openAll(
-                topics.stream().map(KafkaReplicaStore::withoutRetention).toList(), endOffsets, progress);
+            Collection<TopicState> requested, Map<PartitionId, Long> endOffsets, Progress progress) throws IOException {
+        var topics = requested.stream().map(this::register).toList();
+        var failures = new ConcurrentHashMap<PartitionId, Exception>();
+        begin(topics);
+        compactor.truncate(endOffsets);
+        files.retain(topics.stream().flatMap(TopicState::partitions).collect(Collectors.toSet()), endOffsets);
+        open(topics, endOffsets::containsKey, endOffsets, progress, failures::put);
+        return failures;
     }
 
     @Override
     public void removeStrays(Collection<TopicId> known) throws IOException {
-        store.removeStrays(known);
+        for (var stray : OrphanedLogs.ofNone(options.directory(), known)) {
+            trash.takeStray(stray);
+        }
     }
 
     @Override
-    public Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions) {
-        rememberConfigs(topic);
-        return store.place(withoutRetention(topic), partitions);
+    public Map<PartitionId, Exception> place(TopicState requested, Collection<PartitionId> partitions) {
+        var topic = register(requested);
+        topics.put(topic.id(), topic);
+        var failures = new HashMap<PartitionId, Exception>();
+        boolean created = false;
+        for (var partition : partitions) {
+            try {
+                if (!logs.containsKey(partition)) {
+                    discard(topic, partition);
+                    open(topic, partition, LastShutdown.NONE);
+                    created = true;
+                }
+                configure(topic, partition);
+            } catch (IOException | RuntimeException e) {
+                failures.put(partition, e);
+            }
+        }
+        if (created) {
+            unsynced.add(opener.directory(topic));
+            unsynced.add(options.directory());
+        }
+        return failures;
+    }
+
+    /** Discards records written after the checkpoint that this process started from: they are replayed. */
+    private void discard(TopicState topic, PartitionId partition) throws IOException {
+        var directory = opener.directory(topic, partition);
+        if (Files.exists(directory)) {
+            trash.discard(directory);
+        }
     }
 
     @Override
     public void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException {
-        store.remove(withoutRetention(topic), partitions);
+        delete(
+                withoutRetention(topic),
+                partitions,
+                partitions.stream()
+                        .map(partition -> opener.directory(topic, partition))
+                        .toList());
     }
 
     @Override
-    public ReplicaLog reopen(TopicState topic, PartitionId partition) throws IOException {
-        rememberConfigs(topic);
-        store.reopen(withoutRetention(topic), partition);
+    public ReplicaLog reopen(TopicState requested, PartitionId partition) throws IOException {
+        var topic = register(requested);
+        topics.put(topic.id(), topic);
+        opener.forget(topic);
+        var lastRun = files.lastRun(partition);
+        long recoveryPoint = close(partition);
+        open(topic, partition, new LastShutdown(false, lastRun.startOffset(), recoveryPoint));
+        configure(topic, partition);
         return replica(partition).orElseThrow();
     }
 
     @Override
     public OptionalInt repair(TopicState topic, PartitionId partition, PartitionState state, Batches source)
             throws IOException {
-        return store.repair(topic, partition, state, source);
+        close(partition);
+        var directory = PartitionDirectory.list(opener.directory(topic, partition));
+        if (rules.logConfig(topic.configs()).compact || !LogRepair.isPossible(directory)) {
+            files.lowerRecoveryPoint(partition, 0);
+            discard(topic, partition);
+            return OptionalInt.empty();
+        }
+        // Records may be missing at the end, and are copied afterwards.
+        long last = directory.segments().getLast().baseOffset();
+        files.lowerRecoveryPoint(partition, Math.min(last, state.endOffset()));
+        return OptionalInt.of(LogRepair.run(directory, state.startOffset(), state.endOffset(), source, () -> !opened));
+    }
+
+    /** Closes the files of a failed log. Returns its recovery point, or the one on disk if it is not open. */
+    private long close(PartitionId partition) {
+        var failed = logs.remove(partition);
+        maintenance().verified(partition);
+        if (failed == null) {
+            return files.lastRun(partition).recoveryPoint();
+        }
+        failed.changes().markDeleted();
+        failed.unified().closeHandlers();
+        return failed.unified().recoveryPoint();
     }
 
     @Override
     public void onDamage(DamageHandler handler) {
-        store.maintenance().onDamage(handler);
-    }
-
-    /** The damaged logs that nothing repairs, with the next step for users. */
-    public Map<PartitionId, String> damages() {
-        return store.damages();
-    }
-
-    @Override
-    public Map<PartitionId, Exception> flush(Collection<PartitionId> partitions) {
-        return store.flush(partitions);
+        maintenance().onDamage(handler);
     }
 
     @Override
     public void forEach(Collection<PartitionId> partitions, Consumer<PartitionId> task) {
-        store.forEach(partitions, task);
+        try {
+            ParallelTasks.run(options.openThreads(), "restore", List.copyOf(partitions), task::accept);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -194,38 +240,24 @@ public final class KafkaReplicaStore implements ReplicaStore {
 
     @Override
     public void configure(TopicState topic) {
-        rememberConfigs(topic);
-        store.configure(withoutRetention(topic));
+        super.configure(register(topic));
     }
 
     @Override
     public void delete(TopicState topic) throws IOException {
-        store.delete(withoutRetention(topic));
+        super.delete(withoutRetention(topic));
         requestedConfigs.remove(topic.id());
-    }
-
-    /** For each log that is not compacted, or not completely, the reason. */
-    public Map<PartitionId, String> compactionProblems() {
-        return store.compactionProblems();
-    }
-
-    /** The periodic tasks, so that tests can run them at once. */
-    LogMaintenance maintenance() {
-        return store.maintenance();
     }
 
     /** Closes files that were not used since the last call; otherwise done every minute. */
     public void releaseIdle() {
-        store.maintenance().releaseIdle();
+        maintenance().releaseIdle();
     }
 
-    @Override
-    public void close() throws IOException {
-        store.close();
-    }
-
-    private void rememberConfigs(TopicState topic) {
+    /** Remembers the configs of a topic, and returns it as its logs are configured. */
+    private TopicState register(TopicState topic) {
         requestedConfigs.put(topic.id(), Map.copyOf(topic.configs()));
+        return withoutRetention(topic);
     }
 
     private LogConfig requestedConfig(TopicId id) {

@@ -24,7 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Level;
@@ -57,7 +56,7 @@ public class ApplyBenchmark extends PathBenchmark {
     @Setup(Level.Iteration)
     public void open() throws IOException {
         directory = Files.createTempDirectory("takhin-apply");
-        store = new KafkaReplicaStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()), Time.SYSTEM);
+        store = new KafkaReplicaStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
         var replicas = new Replicas(store);
         replicas.open(List.of(), (_, _) -> {});
         group = new DataGroup(0, replicas, new Signals(), new RecordedFaults());

@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +57,7 @@ class DataGroupTest {
 
     private DataGroup replica(String name) throws IOException {
         var rules = new KafkaTopicConfigRules(Map.of());
-        var store = new KafkaReplicaStore(StorageOptions.in(directory.resolve(name)), rules, Time.SYSTEM);
+        var store = new KafkaReplicaStore(StorageOptions.in(directory.resolve(name)), rules);
         stores.add(store);
         var replicas = new Replicas(store);
         replicas.open(List.of(), (_, _) -> {});

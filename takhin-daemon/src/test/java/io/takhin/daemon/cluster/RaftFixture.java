@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.common.utils.Time;
 
 /** Nodes with real storage and short intervals. */
 final class RaftFixture {
@@ -149,7 +148,7 @@ final class RaftFixture {
         var ports = new RaftPorts(
                 new HeapMetadataStore(),
                 logs.apply(new KafkaReplicaStore(
-                        StorageOptions.in(options.directory().resolve("logs")), rules, Time.SYSTEM)),
+                        StorageOptions.in(options.directory().resolve("logs")), rules)),
                 rules,
                 faults,
                 clock,

@@ -1,6 +1,7 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.PartitionCapacity;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
-import org.apache.kafka.common.utils.Time;
 
 /** A backend on real storage, set up as in the daemon. */
 final class DirectFixture {
@@ -65,7 +65,7 @@ final class DirectFixture {
     }
 
     static LogStore realLogs(Path data) {
-        return new KafkaLogStore(StorageOptions.in(data.resolve("logs")), rules(), Time.SYSTEM);
+        return new KafkaLogStore(StorageOptions.in(data.resolve("logs")), rules(), ProducerLimit.none());
     }
 
     static KafkaTopicConfigRules rules() {

@@ -19,6 +19,7 @@ import io.takhin.daemon.kafka.peer.NodeRequests;
 import io.takhin.daemon.kafka.produce.ProducerIds;
 import io.takhin.daemon.kafka.txn.TxnSettings;
 import io.takhin.daemon.memory.MemoryBudget;
+import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
@@ -37,7 +38,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.utils.Time;
 
 /**
  * A node without consensus that serves Kafka clients, on real storage. Can also run as a program: {@code DIRECTORY
@@ -123,7 +123,7 @@ public final class KafkaTestNode implements AutoCloseable {
     private static DirectPorts ports(Path data, KafkaTopicConfigRules rules) throws IOException {
         Files.createDirectories(data.resolve("meta"));
         return new DirectPorts(
-                new KafkaLogStore(StorageOptions.in(data.resolve("logs")), rules, Time.SYSTEM),
+                new KafkaLogStore(StorageOptions.in(data.resolve("logs")), rules, ProducerLimit.none()),
                 rules,
                 ChronicleMetadataStore.open(data.resolve("meta")),
                 FileCommandLog.open(data.resolve("meta").resolve("commands")),

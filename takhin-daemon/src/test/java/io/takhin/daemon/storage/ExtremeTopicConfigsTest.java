@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +47,7 @@ class ExtremeTopicConfigsTest {
         int accepted = 0;
 
         // When
-        try (var store = new KafkaReplicaStore(StorageOptions.in(directory), rules, Time.SYSTEM)) {
+        try (var store = new KafkaReplicaStore(StorageOptions.in(directory), rules)) {
             store.open(List.of(), (_, _) -> {});
             for (var name : LogConfig.configKeys().keySet()) {
                 for (var value : VALUES) {

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -278,7 +277,8 @@ class KafkaReplicaLogTest {
         // Given
         var time = new ManualTime();
         var options = StorageOptions.in(directory);
-        try (var store = new KafkaReplicaStore(options, new KafkaTopicConfigRules(Map.of()), time)) {
+        try (var store = new KafkaReplicaStore(
+                options, new KafkaTopicConfigRules(Map.of()), KafkaReplicaStore.PRODUCER_EXPIRY, time)) {
             store.open(List.of(), (_, _) -> {});
             store.create(TOPIC);
             var record = new SimpleRecord(time.milliseconds(), new byte[1]);
@@ -305,8 +305,7 @@ class KafkaReplicaLogTest {
     }
 
     private static KafkaReplicaStore open(Path directory, List<TopicState> topics) throws IOException {
-        var store =
-                new KafkaReplicaStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()), Time.SYSTEM);
+        var store = new KafkaReplicaStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
         store.open(topics, (_, _) -> {});
         return store;
     }

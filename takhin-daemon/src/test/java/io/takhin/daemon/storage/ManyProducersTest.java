@@ -14,7 +14,6 @@ import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,8 +38,7 @@ class ManyProducersTest {
 
     private KafkaLogStore open(List<TopicState> topics) throws IOException {
         var limit = new ProducerLimit(new StateLimit("producer-state", (4 << 10) - 1));
-        var store = new KafkaLogStore(
-                StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()), limit, time, KafkaPartitionLog::new);
+        var store = new KafkaLogStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()), limit, time);
         store.open(topics, (_, _) -> {});
         return store;
     }

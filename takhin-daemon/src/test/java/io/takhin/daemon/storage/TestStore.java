@@ -9,6 +9,7 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReadRequest;
@@ -68,7 +69,7 @@ public final class TestStore implements AutoCloseable {
                 usual.cleanerBufferBytes(),
                 decompressedBytesMax,
                 usual.scrubBytesPerSecond());
-        var opened = new KafkaLogStore(options, rules, time);
+        var opened = new KafkaLogStore(options, rules, ProducerLimit.none(), time);
         opened.open(topics, (done, total) -> {});
         return opened;
     }

@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,7 +87,7 @@ class ReplicaRecoveryTest {
         private Node(String name, Optional<Checkpoint> newest) throws IOException {
             checkpoint = newest;
             store = new KafkaReplicaStore(
-                    StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()), Time.SYSTEM);
+                    StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()));
             replicas = new Replicas(logs.of(store));
             replicas.open(
                     newest.stream().map(one -> DataGroup.imageOf(one.body())).toList(), (_, _) -> {});
