@@ -66,6 +66,15 @@ record CommandSegment(Path path, long firstIndex) {
                 .toList();
     }
 
+    /** The first segment that contains commands after {@code index}, or to which the next one is appended. */
+    static int firstNeeded(List<CommandSegment> segments, long index) {
+        int first = 0;
+        while (first + 1 < segments.size() && segments.get(first + 1).firstIndex() <= index + 1) {
+            first++;
+        }
+        return first;
+    }
+
     /** Reads the whole segment. An invalid frame at the end is incomplete; one before a valid frame is an error. */
     Scan scan() throws IOException {
         var bytes = ByteBuffer.wrap(Files.readAllBytes(path));

@@ -91,11 +91,7 @@ public final class FileCommandLog implements CommandLog {
     @Override
     public void replay(long index, Visitor visitor) throws IOException {
         var segments = CommandSegment.list(directory);
-        for (int i = 0; i < segments.size(); i++) {
-            boolean before = i + 1 < segments.size() && segments.get(i + 1).firstIndex() <= index + 1;
-            if (before) {
-                continue;
-            }
+        for (int i = CommandSegment.firstNeeded(segments, index); i < segments.size(); i++) {
             for (var frame : segments.get(i).scan().frames()) {
                 long next = frame.index();
                 for (var command : frame.commands()) {
@@ -138,10 +134,8 @@ public final class FileCommandLog implements CommandLog {
             }
         }
         var segments = CommandSegment.list(directory);
-        for (int i = 0; i + 1 < segments.size(); i++) {
-            if (segments.get(i + 1).firstIndex() <= olderIndex + 1) {
-                Files.delete(segments.get(i).path());
-            }
+        for (var unneeded : segments.subList(0, CommandSegment.firstNeeded(segments, olderIndex))) {
+            Files.delete(unneeded.path());
         }
         DurableFiles.syncDirectory(directory);
         LOG.atDebug().addKeyValue("index", checkpoint.index()).log("Wrote a metadata checkpoint");

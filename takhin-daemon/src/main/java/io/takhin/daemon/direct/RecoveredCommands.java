@@ -32,7 +32,7 @@ record RecoveredCommands(Checkpoint checkpoint, long lastIndex, Optional<Command
         if (segments.isEmpty() && !checkpoints.isEmpty()) {
             throw new IOException(directory + " has checkpoints but no command segments" + RESTORE_HINT);
         }
-        int first = firstNeeded(segments, checkpoint.index());
+        int first = CommandSegment.firstNeeded(segments, checkpoint.index());
         if (first < segments.size() && segments.get(first).firstIndex() > checkpoint.index() + 1) {
             throw new IOException(directory + " lacks the commands " + (checkpoint.index() + 1) + " to "
                     + (segments.get(first).firstIndex() - 1) + RESTORE_HINT);
@@ -87,15 +87,6 @@ record RecoveredCommands(Checkpoint checkpoint, long lastIndex, Optional<Command
             channel.truncate(scan.endBytes());
             channel.force(true);
         }
-    }
-
-    /** The first segment that contains commands after {@code index}, or to which the next one is appended. */
-    private static int firstNeeded(List<CommandSegment> segments, long index) {
-        int first = 0;
-        while (first + 1 < segments.size() && segments.get(first + 1).firstIndex() <= index + 1) {
-            first++;
-        }
-        return first;
     }
 
     private static Checkpoint newest(List<CheckpointFile> files) {
