@@ -198,26 +198,18 @@ public final class ChronicleMetadataStore implements MetadataStore {
             case ConfigsReplaced(var id, var configs) ->
                 put(after, after.topic(id).orElseThrow());
             case TopicDeleted(var id) -> map.remove(before.topic(id).orElseThrow());
-            case ClusterFormatted(var id, var groups) -> {
-                // Stored in the image and the mark.
-            }
-            case FeatureLevelRaised(var level) -> {
-                // Stored in the image and the mark.
-            }
-            case ProducerIdsAllocated(var first, var count) -> {
-                // Stored in the image and the mark.
-            }
-            case SecurityReplaced(var security) -> {
-                // Stored in the image and the mark.
-            }
-            case ControlReplaced(var control) -> {
+            case ClusterFormatted _,
+                    FeatureLevelRaised _,
+                    ProducerIdsAllocated _,
+                    SecurityReplaced _,
+                    ControlReplaced _ -> {
                 // Stored in the image and the mark.
             }
         }
     }
 
     private void put(MetadataImage after, TopicState topic) {
-        if (map.fits(1, MapFile.VALUE_BYTES_MAX)) {
+        if (map.hasRoom()) {
             map.put(topic);
         } else {
             rewrite(after);

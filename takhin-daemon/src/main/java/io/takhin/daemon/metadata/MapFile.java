@@ -12,7 +12,7 @@ import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 
 /**
- * A Chronicle Map file. Its capacity is fixed, and a put into a full map throws, so callers must check {@link #fits}
+ * A Chronicle Map file. Its capacity is fixed, and a put into a full map throws, so callers must check {@link #hasRoom}
  * first. Not thread-safe.
  */
 final class MapFile {
@@ -90,9 +90,9 @@ final class MapFile {
         return map.longSize();
     }
 
-    /** Whether new topics certainly fit. A put throws only at ten times the capacity. */
-    boolean fits(int topics, long valueBytes) {
-        return map.longSize() + topics <= capacity && bytes + valueBytes <= capacity * VALUE_BYTES_AVERAGE;
+    /** Whether another topic certainly fits. A put throws only at ten times the capacity. */
+    boolean hasRoom() {
+        return map.longSize() < capacity && bytes + VALUE_BYTES_MAX <= capacity * VALUE_BYTES_AVERAGE;
     }
 
     void put(TopicState topic) {

@@ -43,7 +43,7 @@ final class CertificateIssuer {
         var subject = new X500Principal("CN=" + name);
         return sign(signer, () -> {
             var builder = new JcaX509v3CertificateBuilder(
-                    subject, serial(), date(now.minus(SKEW)), date(now.plus(validity)), subject, key);
+                    subject, serial(), Date.from(now.minus(SKEW)), Date.from(now.plus(validity)), subject, key);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
             builder.addExtension(
@@ -68,7 +68,7 @@ final class CertificateIssuer {
         var subject = new X500Principal("CN=node-" + name.nodeId());
         return sign(signer, () -> {
             var builder = new JcaX509v3CertificateBuilder(
-                    authority, serial(), date(now.minus(SKEW)), date(now.plus(validity)), subject, key);
+                    authority, serial(), Date.from(now.minus(SKEW)), Date.from(now.plus(validity)), subject, key);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
             builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
@@ -108,9 +108,5 @@ final class CertificateIssuer {
 
     private static BigInteger serial() {
         return new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS - 1);
-    }
-
-    private static Date date(Instant instant) {
-        return Date.from(instant);
     }
 }
