@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.api;
 
+import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -31,6 +32,11 @@ public final class TopicIds {
      */
     public static Optional<TopicState> find(MetadataImage image, Uuid uuid, String name) {
         return Uuid.ZERO_UUID.equals(uuid) ? image.topic(name) : image.topic(id(uuid));
+    }
+
+    /** The partition of a topic with this name; empty if either does not exist. */
+    public static Optional<PartitionId> partition(MetadataImage image, String name, int number) {
+        return image.topic(name).filter(topic -> has(topic, number)).map(topic -> topic.partition(number));
     }
 
     /** The error code for an unknown topic, depending on whether it was requested by id. */

@@ -1,13 +1,12 @@
 package io.takhin.daemon.kafka.cluster;
 
-import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.api.AuthorizedOperations;
 import io.takhin.daemon.kafka.api.Brokers;
+import io.takhin.daemon.kafka.api.Leadership;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.port.Partitions;
-import io.takhin.daemon.port.log.PartitionStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,13 +87,8 @@ public record ClusterHandlers(Partitions backend, Path logDirectory) {
             result.setTotalBytes(volume.getTotalSpace()).setUsableBytes(volume.getUsableSpace());
         } catch (IOException e) {
             // The protocol has a value for an unknown volume size. The partition sizes are still valid.
-            return Reply.now(response(result));
         }
-        return Reply.now(response(result));
-    }
-
-    private static DescribeLogDirsResponse response(DescribeLogDirsResult result) {
-        return new DescribeLogDirsResponse(new DescribeLogDirsResponseData().setResults(List.of(result)));
+        return Reply.now(new DescribeLogDirsResponse(new DescribeLogDirsResponseData().setResults(List.of(result))));
     }
 
     private List<DescribeLogDirsTopic> all() {
@@ -129,17 +123,13 @@ public record ClusterHandlers(Partitions backend, Path logDirectory) {
     }
 
     private Stream<DescribeLogDirsPartition> partition(TopicState topic, int number) {
-        return switch (backend.status(topic.partition(number))) {
-            // The offsets of a partition are unknown on a node without its replica.
-            case Outcome.Done<PartitionStatus>(var status) ->
-                status.highWatermark() < 0
-                        ? Stream.empty()
-                        : Stream.of(new DescribeLogDirsPartition()
-                                .setPartitionIndex(number)
-                                .setPartitionSize(status.sizeBytes())
-                                .setOffsetLag(0));
-            case Outcome.Rejected<PartitionStatus> _, Outcome.Unknown<PartitionStatus> _ -> Stream.empty();
-        };
+        return Leadership.status(backend, topic.partition(number)).stream()
+                // The offsets of a partition are unknown on a node without its replica.
+                .filter(status -> status.highWatermark() >= 0)
+                .map(status -> new DescribeLogDirsPartition()
+                        .setPartitionIndex(number)
+                        .setPartitionSize(status.sizeBytes())
+                        .setOffsetLag(0));
     }
 
     /**
@@ -156,13 +146,13 @@ public record ClusterHandlers(Partitions backend, Path logDirectory) {
     }
 
     private ReplicaElectionResult result(TopicPartitions requested) {
-        var topic = backend.metadata().topic(requested.topic());
+        var image = backend.metadata();
         return new ReplicaElectionResult()
                 .setTopic(requested.topic())
                 .setPartitionResult(requested.partitions().stream()
                         .map(number -> result(
                                 number,
-                                topic.filter(found -> TopicIds.has(found, number))
+                                TopicIds.partition(image, requested.topic(), number)
                                                 .isPresent()
                                         ? Errors.ELECTION_NOT_NEEDED
                                         : Errors.UNKNOWN_TOPIC_OR_PARTITION))

@@ -4,6 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.Metadata;
 import io.takhin.daemon.port.NewTopic;
@@ -52,8 +53,7 @@ public final class CoordinatorTopic {
 
     /** The id of a partition; empty if it doesn't exist. */
     public Optional<PartitionId> partition(int number) {
-        return state().filter(state -> number >= 0 && number < state.partitionCount())
-                .map(state -> state.partition(number));
+        return TopicIds.partition(backend.metadata(), name(), number);
     }
 
     /**

@@ -64,19 +64,19 @@ public record OffsetHandlers(Partitions backend) {
         if (request.duplicatePartitions().contains(new TopicPartition(name, number))) {
             return answer(number, Errors.INVALID_REQUEST);
         }
-        var topic = backend.metadata().topic(name).filter(found -> TopicIds.has(found, number));
-        if (topic.isEmpty()) {
+        var partition = TopicIds.partition(backend.metadata(), name, number);
+        if (partition.isEmpty()) {
             return answer(number, Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        var partition = topic.get().partition(number);
-        var problem = Leadership.check(backend, partition, requested.currentLeaderEpoch());
+        var problem = Leadership.check(backend, partition.get(), requested.currentLeaderEpoch());
         if (problem != Errors.NONE) {
             return answer(number, problem);
         }
         return query(requested.timestamp(), request.data().isolationLevel())
-                .map(query -> backend.offsetAt(partition, query)
+                .map(query -> backend.offsetAt(partition.get(), query)
                         .thenApply(outcome -> response(number, outcome))
-                        .thenApply(response -> response.setLeaderEpoch(epoch(request, partition, requested, response))))
+                        .thenApply(response ->
+                                response.setLeaderEpoch(epoch(request, partition.get(), requested, response))))
                 .orElseGet(() -> answer(number, Errors.NONE));
     }
 
@@ -157,16 +157,15 @@ public record OffsetHandlers(Partitions backend) {
     }
 
     private CompletableFuture<EpochEndOffset> partition(String name, OffsetForLeaderPartition requested) {
-        var topic = backend.metadata().topic(name).filter(found -> TopicIds.has(found, requested.partition()));
-        if (topic.isEmpty()) {
+        var partition = TopicIds.partition(backend.metadata(), name, requested.partition());
+        if (partition.isEmpty()) {
             return CompletableFuture.completedFuture(answer(requested, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
-        var partition = topic.get().partition(requested.partition());
-        var problem = Leadership.check(backend, partition, requested.currentLeaderEpoch());
+        var problem = Leadership.check(backend, partition.get(), requested.currentLeaderEpoch());
         if (problem != Errors.NONE) {
             return CompletableFuture.completedFuture(answer(requested, problem));
         }
-        return backend.offsetAt(partition, new OffsetQuery.EndOfEpoch(requested.leaderEpoch()))
+        return backend.offsetAt(partition.get(), new OffsetQuery.EndOfEpoch(requested.leaderEpoch()))
                 .thenApply(outcome -> answer(requested, outcome));
     }
 

@@ -43,12 +43,11 @@ public record DescribeProducersHandler(Partitions backend) {
     }
 
     private CompletableFuture<PartitionResponse> partition(String name, int number) {
-        var topic = backend.metadata().topic(name).filter(found -> TopicIds.has(found, number));
-        if (topic.isEmpty()) {
+        var partition = TopicIds.partition(backend.metadata(), name, number);
+        if (partition.isEmpty()) {
             return CompletableFuture.completedFuture(refused(number, new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION)));
         }
-        var partition = topic.get().partition(number);
-        return backend.producers(partition).thenApply(outcome -> switch (outcome) {
+        return backend.producers(partition.get()).thenApply(outcome -> switch (outcome) {
             case Outcome.Done<List<ActiveProducer>>(var producers) ->
                 new PartitionResponse()
                         .setPartitionIndex(number)

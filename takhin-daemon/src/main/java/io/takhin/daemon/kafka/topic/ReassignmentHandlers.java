@@ -6,6 +6,7 @@ import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.api.KafkaErrors;
 import io.takhin.daemon.kafka.api.Reply;
+import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ClusterView;
@@ -63,7 +64,7 @@ public record ReassignmentHandlers(Backend backend) {
                         topic,
                         wanted.partitionIndexes().stream()
                                 .mapToInt(Integer::intValue)
-                                .filter(number -> number >= 0 && number < topic.partitionCount())));
+                                .filter(number -> TopicIds.has(topic, number))));
     }
 
     private OngoingTopicReassignment ongoing(TopicState topic, IntStream partitions) {
@@ -143,7 +144,7 @@ public record ReassignmentHandlers(Backend backend) {
 
         CompletableFuture<ApiError> alter(String name, ReassignablePartition wanted) {
             int number = wanted.partitionIndex();
-            var topic = backend.metadata().topic(name).filter(known -> number >= 0 && number < known.partitionCount());
+            var topic = backend.metadata().topic(name).filter(known -> TopicIds.has(known, number));
             if (topic.isEmpty()) {
                 return answer(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
             }

@@ -213,19 +213,19 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
         if (Topic.isInternal(name)) {
             return CompletableFuture.completedFuture(refused(requested, Errors.INVALID_TOPIC_EXCEPTION));
         }
-        var topic = backend.metadata().topic(name).filter(found -> TopicIds.has(found, requested.partitionIndex()));
-        if (topic.isEmpty()) {
+        var partition = TopicIds.partition(backend.metadata(), name, requested.partitionIndex());
+        if (partition.isEmpty()) {
             return CompletableFuture.completedFuture(refused(requested, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
-        var partition = topic.get().partition(requested.partitionIndex());
-        var problem = Leadership.check(backend, partition, -1);
+        var problem = Leadership.check(backend, partition.get(), -1);
         if (problem != Errors.NONE) {
             return CompletableFuture.completedFuture(refused(requested, problem));
         }
         if (requested.offset() < DeleteRecordsRequest.HIGH_WATERMARK) {
             return CompletableFuture.completedFuture(refused(requested, Errors.OFFSET_OUT_OF_RANGE));
         }
-        return backend.trim(partition, requested.offset(), options).thenApply(outcome -> result(requested, outcome));
+        return backend.trim(partition.get(), requested.offset(), options)
+                .thenApply(outcome -> result(requested, outcome));
     }
 
     private static DeleteRecordsPartitionResult result(DeleteRecordsPartition requested, Outcome<Long> outcome) {

@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.txn;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.kafka.coordinator.RejectionErrors;
 import io.takhin.daemon.kafka.coordinator.StateLogs.Writer;
 import io.takhin.daemon.port.Partitions;
@@ -58,10 +59,8 @@ public final class LocalMarkers implements TxnMarkers {
 
     @Override
     public CompletableFuture<Errors> write(TopicPartition partition, TxnMarker marker) {
-        var topic = backend.metadata().topic(partition.topic());
-        if (topic.isEmpty()
-                || partition.partition() < 0
-                || partition.partition() >= topic.get().partitionCount()) {
+        var found = TopicIds.partition(backend.metadata(), partition.topic(), partition.partition());
+        if (found.isEmpty()) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
         if (marker.producer().producerId() < 0 || marker.producer().epoch() < 0) {
@@ -74,7 +73,7 @@ public final class LocalMarkers implements TxnMarkers {
             return running.thenCompose(_ -> write(partition, marker));
         }
         // Always completes, as later requests wait for it.
-        var _ = CompletableFuture.completedFuture(topic.get().partition(partition.partition()))
+        var _ = CompletableFuture.completedFuture(found.get())
                 .thenCompose(id -> checkAndAppend(partition, id, marker))
                 .exceptionally(TxnErrors::of)
                 .thenAccept(error -> {

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.txn;
 
-import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.kafka.api.Leadership;
+import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
 import io.takhin.daemon.kafka.coordinator.StateLogs.Writer;
 import io.takhin.daemon.port.Partitions;
@@ -161,13 +162,10 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
     }
 
     private int leaderEpoch(TopicPartition partition) {
-        var status = backend.metadata()
-                .topic(partition.topic())
-                .filter(topic -> partition.partition() < topic.partitionCount())
-                .map(topic -> backend.status(topic.partition(partition.partition())));
-        return status.isPresent() && status.get() instanceof Outcome.Done<PartitionStatus>(var value)
-                ? value.leaderEpoch()
-                : -1;
+        return TopicIds.partition(backend.metadata(), partition.topic(), partition.partition())
+                .flatMap(id -> Leadership.status(backend, id))
+                .map(PartitionStatus::leaderEpoch)
+                .orElse(-1);
     }
 
     private Check check(Key key, Writer writer) {

@@ -96,9 +96,7 @@ record TxnChangeHandlers(
     }
 
     private boolean exists(TopicPartition partition) {
-        return backend.metadata()
-                .topic(partition.topic())
-                .filter(topic -> TopicIds.has(topic, partition.partition()))
+        return TopicIds.partition(backend.metadata(), partition.topic(), partition.partition())
                 .isPresent();
     }
 
