@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.access;
 
+import io.takhin.daemon.kafka.api.Futures;
 import io.takhin.daemon.kafka.api.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
@@ -46,17 +47,11 @@ interface Guard<Q extends AbstractRequest> {
     /** Modifies a response once it is available. Cancelling the result also cancels {@code reply}. */
     static <R extends AbstractResponse> CompletableFuture<Reply> edit(
             CompletableFuture<Reply> reply, Class<R> type, Consumer<R> change) {
-        var edited = reply.thenApply(done -> {
+        return Futures.mapCancellable(reply, done -> {
             if (done instanceof Reply.Answer(var response)) {
                 change.accept(type.cast(response));
             }
             return done;
         });
-        var _ = edited.whenComplete((_, _) -> {
-            if (edited.isCancelled()) {
-                reply.cancel(false);
-            }
-        });
-        return edited;
     }
 }

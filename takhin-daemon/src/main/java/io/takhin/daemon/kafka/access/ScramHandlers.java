@@ -130,10 +130,7 @@ record ScramHandlers(Metadata backend) {
                     Errors.UNACCEPTABLE_CREDENTIAL,
                     "Changing your own password requires a login with the current one, not with a token");
         }
-        var results = parts.entrySet().stream()
-                .map(each -> change(each.getKey(), each.getValue()))
-                .toList();
-        return Futures.all(results)
+        return Futures.each(parts.entrySet(), each -> change(each.getKey(), each.getValue()))
                 .thenApply(all -> Reply.of(new AlterUserScramCredentialsResponse(
                         new AlterUserScramCredentialsResponseData().setResults(all))));
     }

@@ -1,8 +1,10 @@
 package io.takhin.daemon.kafka.api;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Combines futures. */
@@ -18,5 +20,22 @@ public final class Futures {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(_ ->
                         futures.stream().map(CompletableFuture::join).collect(Collectors.toCollection(ArrayList::new)));
+    }
+
+    /** Starts an operation for each item, in order, and completes as {@link #all}. */
+    public static <E, T> CompletableFuture<List<T>> each(
+            Collection<E> items, Function<E, CompletableFuture<T>> operation) {
+        return all(items.stream().map(operation).toList());
+    }
+
+    /** Like {@link CompletableFuture#thenApply}, but cancelling the result also cancels {@code source}. */
+    public static <T, R> CompletableFuture<R> mapCancellable(CompletableFuture<T> source, Function<T, R> mapper) {
+        var result = source.thenApply(mapper);
+        var _ = result.whenComplete((_, _) -> {
+            if (result.isCancelled()) {
+                source.cancel(false);
+            }
+        });
+        return result;
     }
 }

@@ -38,9 +38,7 @@ public record FindCoordinatorHandler(Partitions backend, CoordinatorTopic groups
         if (topic.isEmpty() || keys.size() > KEYS_MAX) {
             return Reply.now(request.getErrorResponse(0, Errors.INVALID_REQUEST.exception()));
         }
-        return Futures.all(keys.stream()
-                        .map(key -> find(topic.get(), key, context.listenerName))
-                        .toList())
+        return Futures.each(keys, key -> find(topic.get(), key, context.listenerName))
                 .thenApply(found -> Reply.of(batched ? batch(found) : single(found.getFirst())));
     }
 

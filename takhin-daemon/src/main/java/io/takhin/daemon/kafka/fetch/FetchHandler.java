@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.fetch;
 
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.Brokers;
+import io.takhin.daemon.kafka.api.Futures;
 import io.takhin.daemon.kafka.api.KafkaSettings;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.memory.MemoryShare;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -82,7 +82,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
         if (metadata.isFull()) {
             sessions.end(metadata.sessionId());
             boolean open = metadata.epoch() == FetchMetadata.INITIAL_EPOCH;
-            return reply(poll(request, replicas, requested), fetched -> {
+            return Futures.mapCancellable(poll(request, replicas, requested), fetched -> {
                 int id = open ? open(usesIds, requested, fetched) : FetchMetadata.INVALID_SESSION_ID;
                 return responses.of(context, id, fetched);
             });
@@ -104,10 +104,11 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
         var poll = poll(request, replicas, all);
         if (all.isEmpty()) {
             sessions.end(metadata.sessionId());
-            return reply(poll, fetched -> responses.of(context, FetchMetadata.INVALID_SESSION_ID, fetched));
+            return Futures.mapCancellable(
+                    poll, fetched -> responses.of(context, FetchMetadata.INVALID_SESSION_ID, fetched));
         }
         session.get().polls(poll);
-        return reply(
+        return Futures.mapCancellable(
                 poll,
                 fetched -> responses.of(
                         context, metadata.sessionId(), session.get().selectChanged(fetched)));
@@ -124,17 +125,6 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
     private CompletableFuture<List<FetchedPartition>> poll(
             FetchRequest request, ReplicaChoice replicas, List<RequestedPartition> partitions) {
         return LongPoll.start(backend, records, executor, replicas, partitions, limits(request, partitions.size()));
-    }
-
-    private static CompletableFuture<Reply> reply(
-            CompletableFuture<List<FetchedPartition>> poll, Function<List<FetchedPartition>, Reply> response) {
-        var reply = poll.thenApply(response);
-        var _ = reply.whenComplete((_, _) -> {
-            if (reply.isCancelled()) {
-                poll.cancel(false);
-            }
-        });
-        return reply;
     }
 
     private ReplicaChoice replicas(RequestContext context, FetchRequest request) {

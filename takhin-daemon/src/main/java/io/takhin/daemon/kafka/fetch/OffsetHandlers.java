@@ -43,17 +43,12 @@ public record OffsetHandlers(Partitions backend) {
      * exist.
      */
     public CompletableFuture<Reply> list(RequestContext context, ListOffsetsRequest request) {
-        var topics =
-                request.topics().stream().map(topic -> topic(request, topic)).toList();
-        return Futures.all(topics)
+        return Futures.each(request.topics(), topic -> topic(request, topic))
                 .thenApply(all -> Reply.of(new ListOffsetsResponse(new ListOffsetsResponseData().setTopics(all))));
     }
 
     private CompletableFuture<ListOffsetsTopicResponse> topic(ListOffsetsRequest request, ListOffsetsTopic topic) {
-        var partitions = topic.partitions().stream()
-                .map(partition -> partition(request, topic.name(), partition))
-                .toList();
-        return Futures.all(partitions)
+        return Futures.each(topic.partitions(), partition -> partition(request, topic.name(), partition))
                 .thenApply(all ->
                         new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(all));
     }
@@ -137,8 +132,7 @@ public record OffsetHandlers(Partitions backend) {
      * (KIP-320).
      */
     public CompletableFuture<Reply> endOfEpoch(RequestContext context, OffsetsForLeaderEpochRequest request) {
-        var topics = request.data().topics().stream().map(this::topic).toList();
-        return Futures.all(topics).thenApply(all -> {
+        return Futures.each(request.data().topics(), this::topic).thenApply(all -> {
             // One more, or Kafka's collection grows at the last element.
             var results = new OffsetForLeaderTopicResultCollection(all.size() + 1);
             results.addAll(all);
@@ -148,10 +142,7 @@ public record OffsetHandlers(Partitions backend) {
     }
 
     private CompletableFuture<OffsetForLeaderTopicResult> topic(OffsetForLeaderTopic topic) {
-        var partitions = topic.partitions().stream()
-                .map(partition -> partition(topic.topic(), partition))
-                .toList();
-        return Futures.all(partitions)
+        return Futures.each(topic.partitions(), partition -> partition(topic.topic(), partition))
                 .thenApply(all ->
                         new OffsetForLeaderTopicResult().setTopic(topic.topic()).setPartitions(all));
     }

@@ -117,7 +117,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                 leaders.add(leader.getAsInt());
             }
         }
-        return Futures.all(leaders.stream().map(this::listOf).toList()).thenApply(CoordinatedConsumerGroups::combined);
+        return Futures.each(leaders, this::listOf).thenApply(CoordinatedConsumerGroups::combined);
     }
 
     private CompletableFuture<Outcome<List<Group>>> listOf(int node) {

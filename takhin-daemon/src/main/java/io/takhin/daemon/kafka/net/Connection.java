@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.server.util.FutureUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,13 +116,7 @@ final class Connection {
             handled = CompletableFuture.failedFuture(e);
         }
         var cancellable = handled;
-        var _ = handled.whenComplete((answer, failure) -> {
-            if (failure == null) {
-                reply.complete(answer);
-            } else {
-                reply.completeExceptionally(failure);
-            }
-        });
+        FutureUtils.chainFuture(handled, reply);
         var _ = reply.whenComplete((_, _) -> cancellable.cancel(false));
     }
 

@@ -27,8 +27,7 @@ import org.apache.kafka.common.requests.RequestContext;
 public record DescribeProducersHandler(Partitions backend) {
 
     public CompletableFuture<Reply> handle(RequestContext context, DescribeProducersRequest request) {
-        var topics = request.data().topics().stream().map(this::topic).toList();
-        return Futures.all(topics)
+        return Futures.each(request.data().topics(), this::topic)
                 .thenApply(all ->
                         Reply.of(new DescribeProducersResponse(new DescribeProducersResponseData().setTopics(all))));
     }

@@ -185,27 +185,23 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
     /** DeleteRecords: advances the start offsets of partitions (KIP-107). */
     public CompletableFuture<Reply> deleteRecords(RequestContext context, DeleteRecordsRequest request) {
         var options = ChangeTimeouts.options(false, request.data().timeoutMs());
-        var topics = request.data().topics().stream()
-                .map(topic -> topic(topic, options))
-                .toList();
-        return Futures.all(topics).thenApply(all -> {
-            // One more, or Kafka's collection grows at the last element.
-            var results = new DeleteRecordsTopicResultCollection(all.size() + 1);
-            results.addAll(all);
-            return Reply.of(new DeleteRecordsResponse(new DeleteRecordsResponseData().setTopics(results)));
-        });
+        return Futures.each(request.data().topics(), topic -> topic(topic, options))
+                .thenApply(all -> {
+                    // One more, or Kafka's collection grows at the last element.
+                    var results = new DeleteRecordsTopicResultCollection(all.size() + 1);
+                    results.addAll(all);
+                    return Reply.of(new DeleteRecordsResponse(new DeleteRecordsResponseData().setTopics(results)));
+                });
     }
 
     private CompletableFuture<DeleteRecordsTopicResult> topic(DeleteRecordsTopic topic, ChangeOptions options) {
-        var partitions = topic.partitions().stream()
-                .map(partition -> partition(topic.name(), partition, options))
-                .toList();
-        return Futures.all(partitions).thenApply(all -> {
-            // One more, or Kafka's collection grows at the last element.
-            var results = new DeleteRecordsPartitionResultCollection(all.size() + 1);
-            results.addAll(all);
-            return new DeleteRecordsTopicResult().setName(topic.name()).setPartitions(results);
-        });
+        return Futures.each(topic.partitions(), partition -> partition(topic.name(), partition, options))
+                .thenApply(all -> {
+                    // One more, or Kafka's collection grows at the last element.
+                    var results = new DeleteRecordsPartitionResultCollection(all.size() + 1);
+                    results.addAll(all);
+                    return new DeleteRecordsTopicResult().setName(topic.name()).setPartitions(results);
+                });
     }
 
     private CompletableFuture<DeleteRecordsPartitionResult> partition(

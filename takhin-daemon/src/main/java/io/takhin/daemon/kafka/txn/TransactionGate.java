@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.util.FutureUtils;
 
 /**
  * Rejects transactional records for a partition that doesn't belong to their producer's open transaction (KIP-890).
@@ -68,13 +69,7 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
         }
 
         void start() {
-            var _ = append.get().whenComplete((value, failure) -> {
-                if (failure == null) {
-                    result.complete(value);
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            });
+            FutureUtils.chainFuture(append.get(), result);
         }
     }
 

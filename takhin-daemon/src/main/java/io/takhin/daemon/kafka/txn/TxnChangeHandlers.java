@@ -56,8 +56,8 @@ record TxnChangeHandlers(
         var transactions = request.version() < INTER_BROKER_SINCE_VERSION
                 ? request.normalizeRequest().data().transactions()
                 : request.data().transactions();
-        var answers = transactions.stream().map(txn -> answer(request, txn)).toList();
-        return Futures.all(answers).thenApply(results -> Reply.of(response(request, results)));
+        return Futures.each(transactions, txn -> answer(request, txn))
+                .thenApply(results -> Reply.of(response(request, results)));
     }
 
     private CompletableFuture<AddPartitionsToTxnResult> answer(

@@ -27,10 +27,7 @@ record TxnQueryHandlers(TxnCoordinator coordinator) {
 
     /** DescribeTransactions: returns the state of transactional ids (KIP-664). */
     public CompletableFuture<Reply> describe(RequestContext context, DescribeTransactionsRequest request) {
-        var states = request.data().transactionalIds().stream()
-                .map(this::describeOne)
-                .toList();
-        return Futures.all(states)
+        return Futures.each(request.data().transactionalIds(), this::describeOne)
                 .thenApply(all -> Reply.of(new DescribeTransactionsResponse(
                         new DescribeTransactionsResponseData().setTransactionStates(all))));
     }
