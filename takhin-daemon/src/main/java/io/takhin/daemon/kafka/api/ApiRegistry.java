@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestContext;
+import org.jspecify.annotations.Nullable;
 
 /** The supported APIs. Exactly these are advertised to clients. Immutable. */
 public final class ApiRegistry {
@@ -53,8 +53,10 @@ public final class ApiRegistry {
         return handler != null && key.oldestVersion() <= version && version <= handler.versionMax();
     }
 
-    public Optional<ApiHandler<?>> handler(ApiKeys key) {
-        return Optional.ofNullable(handlers.get(key));
+    /** See {@link ApiHandler#pipelined}. */
+    public boolean pipelined(ApiKeys key) {
+        var handler = handlers.get(key);
+        return handler != null && handler.pipelined();
     }
 
     /**
@@ -63,12 +65,12 @@ public final class ApiRegistry {
      * @throws IllegalArgumentException if the API is not supported, which the caller must have checked
      */
     public CompletableFuture<Reply> handle(RequestContext context, AbstractRequest request) {
-        var handler = handlers.get(request.apiKey());
+        var handler = handlerOf(request);
         if (handler == null) {
             throw new IllegalArgumentException(request.apiKey() + " is not supported");
         }
         try {
-            return start(handler, context, request);
+            return handler.handle(context, request);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -76,30 +78,19 @@ public final class ApiRegistry {
 
     /** Estimated memory for the response, see {@link ApiHandler#responseBytes}. */
     public long responseBytes(AbstractRequest request) {
-        var handler = handlers.get(request.apiKey());
-        return handler == null ? 0 : responseBytes(handler, request);
+        var handler = handlerOf(request);
+        return handler == null ? 0 : handler.responseBytes(request);
     }
 
     /** See {@link ApiHandler#takesLong}. */
     public boolean takesLong(AbstractRequest request) {
-        var handler = handlers.get(request.apiKey());
-        return handler != null && takesLong(handler, request);
-    }
-
-    @SuppressWarnings("unchecked") // As in {@link #start}.
-    private static <T extends AbstractRequest> boolean takesLong(ApiHandler<T> handler, AbstractRequest request) {
-        return handler.takesLong((T) request);
-    }
-
-    @SuppressWarnings("unchecked") // As in {@link #start}.
-    private static <T extends AbstractRequest> long responseBytes(ApiHandler<T> handler, AbstractRequest request) {
-        return handler.responseBytes((T) request);
+        var handler = handlerOf(request);
+        return handler != null && handler.takesLong(request);
     }
 
     @SuppressWarnings("unchecked") // Safe: AbstractRequest.parseRequest creates the class that belongs to the API key.
-    private static <T extends AbstractRequest> CompletableFuture<Reply> start(
-            ApiHandler<T> handler, RequestContext context, AbstractRequest request) {
-        return handler.handle(context, (T) request);
+    private @Nullable ApiHandler<AbstractRequest> handlerOf(AbstractRequest request) {
+        return (ApiHandler<AbstractRequest>) handlers.get(request.apiKey());
     }
 
     /**

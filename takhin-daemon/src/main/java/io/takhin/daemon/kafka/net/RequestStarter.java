@@ -1,7 +1,6 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.common.net.LoggedAddresses;
-import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.ApiRegistry;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.security.AnonymousClients;
@@ -122,8 +121,7 @@ final class RequestStarter {
         if (header.apiKey() != ApiKeys.API_VERSIONS && connection.isDueForNote(System.nanoTime())) {
             noteAnonymous(channel, header);
         }
-        boolean pipelined =
-                registry.handler(header.apiKey()).map(ApiHandler::pipelined).orElse(false);
+        boolean pipelined = registry.pipelined(header.apiKey());
         // Responses to others must not cause a refusal.
         long estimate = Math.min(sizes.next(header.apiKey()), RESPONSE_BYTES_MAX);
         long responseBytes = Math.max(registry.responseBytes(parsed.request()), estimate);
