@@ -5,7 +5,6 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.Isolation;
-import io.takhin.daemon.port.log.PartitionStatus;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import java.io.IOException;
@@ -143,7 +142,7 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
         requireNotAbandoned(name, abandoned);
         var partition = logs.partition(name)
                 .orElseThrow(() -> new NotLeaderOrFollowerException("topic " + name.topic() + " does not exist"));
-        long offset = status(partition, name).startOffset();
+        long offset = done(partitions.status(partition), name).startOffset();
         var replay = new StateReplay<>(name, state, deserializer, logs.skipped());
         long committed = 0;
         while (true) {
@@ -182,10 +181,6 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
         }
     }
 
-    private PartitionStatus status(PartitionId partition, TopicPartition name) {
-        return done(partitions.status(partition), name);
-    }
-
     private ReadResult read(PartitionId partition, TopicPartition name, long offset) {
         var request = new ReadRequest(offset, READ_BYTES_MAX, true, Isolation.READ_UNCOMMITTED);
         return done(await(records.read(partition, request), name), name);
@@ -218,7 +213,7 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
             Thread.currentThread().interrupt();
             throw new NotLeaderOrFollowerException("loading " + name + " was interrupted", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new NotLeaderOrFollowerException("can't load the state of " + name, e);
+            throw loadFailure(name, e);
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.takhin.daemon.kafka.coordinator;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.Rejection;
-import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.port.RecordBatches;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -183,13 +182,8 @@ public final class StateLogs implements PartitionWriter {
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition name, long beforeOffset) {
         // Called only for share groups, which are not supported.
-        return refused(new Rejection(
-                Reason.POLICY_VIOLATION, "records of " + name + " can't be deleted: the topic is compacted"));
-    }
-
-    private static CompletableFuture<Void> refused(Rejection rejection) {
         return CompletableFuture.failedFuture(
-                RejectionErrors.of(rejection.reason()).exception(rejection.message()));
+                Errors.POLICY_VIOLATION.exception("records of " + name + " can't be deleted: the topic is compacted"));
     }
 
     private StateLog log(TopicPartition name) {
@@ -207,7 +201,8 @@ public final class StateLogs implements PartitionWriter {
         TransactionCheck NONE = new TransactionCheck() {
             @Override
             public CompletableFuture<Void> admit(TopicPartition name, String id, Writer writer, boolean adds) {
-                return refused(new Rejection(Reason.INVALID_TXN_STATE, name + " does not support transactions"));
+                return CompletableFuture.failedFuture(
+                        Errors.INVALID_TXN_STATE.exception(name + " does not support transactions"));
             }
 
             @Override

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -24,6 +23,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
@@ -64,9 +64,7 @@ final class ConsumerGroupConfigs implements ResourceConfigs {
             return Outcome.reject(Reason.INVALID_REQUEST, "the group name is empty");
         }
         var own = backend.metadata().control().configsOf(ClusterControl.group(group));
-        var overrides = new Properties();
-        overrides.putAll(own);
-        var values = GroupConfig.fromProps(defaults, overrides).values();
+        var values = GroupConfig.fromProps(defaults, Utils.mkProperties(own)).values();
         return Outcome.done(GroupConfig.CONFIG_DEF.configKeys().values().stream()
                 .filter(key -> key.name.startsWith(SUPPORTED_PREFIX))
                 .map(key -> described(key, String.valueOf(values.get(key.name)), own.containsKey(key.name)))

@@ -29,6 +29,7 @@ import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetricsImpl;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -99,26 +100,12 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
                         "producer",
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(CoordinatorConfigs.SEGMENT_BYTES)));
-        // Circular dependency: the follower reloads the partitions that the writer reports as broken.
-        var broken = new AtomicReference<@Nullable LeadershipFollower>();
-        this.sizes = new StateSizes(topic, limit, new ConsumerGroupMemory());
-        this.logs = new StateLogs(
-                records,
-                topic,
-                CoordinatorConfigs.COMMIT_TIMEOUT,
-                partition -> {
-                    var reloader = broken.get();
-                    if (reloader != null) {
-                        reloader.reload(partition);
-                    }
-                },
-                check,
-                sizes);
         var loads = new PartitionLoads();
+        this.follower = new LeadershipFollower(backend, topic, new Shards(), loads, "takhin-group-leadership");
+        this.sizes = new StateSizes(topic, limit, new ConsumerGroupMemory());
+        this.logs = new StateLogs(records, topic, CoordinatorConfigs.COMMIT_TIMEOUT, follower::reload, check, sizes);
         this.config = GroupCoordinatorConfig.fromProps(CoordinatorConfigs.of(settings));
         this.service = service(records, logs, loads, subscribers);
-        this.follower = new LeadershipFollower(backend, topic, new Shards(), loads, "takhin-group-leadership");
-        broken.set(follower);
         // Holds at most one task, because each task passes on the latest image.
         this.imageThread = new ThreadPoolExecutor(
                 1,
@@ -214,11 +201,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
             groupConfigs.keySet().stream()
                     .filter(group -> !newest.containsKey(group))
                     .forEach(group -> service.updateGroupConfig(group, new Properties()));
-            newest.forEach((group, configs) -> {
-                var all = new Properties();
-                all.putAll(configs);
-                service.updateGroupConfig(group, all);
-            });
+            newest.forEach((group, configs) -> service.updateGroupConfig(group, Utils.mkProperties(configs)));
             groupConfigs = newest;
         }
     }

@@ -70,7 +70,7 @@ public final class TxnCoordinator implements AutoCloseable {
         this.topic = parts.topic;
         this.runtime = parts.runtime;
         this.follower = parts.follower;
-        this.completer = new TxnCompleter(this::epoch, this::complete, settings);
+        this.completer = new TxnCompleter(shard -> parts.epoch(shard.partition()), this::complete, settings);
     }
 
     /** Starts to load the shards that this node leads, and to write the markers of decided transactions. */
@@ -159,11 +159,6 @@ public final class TxnCoordinator implements AutoCloseable {
         var shards = runtime.scheduleReadAllOperation("list-transactions", TxnShard::all);
         return Futures.all(shards)
                 .thenApply(all -> all.stream().flatMap(List::stream).toList());
-    }
-
-    /** The leader epoch of a shard; empty if this node doesn't lead it. */
-    Optional<Integer> epoch(TopicPartition shard) {
-        return parts.epoch(shard.partition());
     }
 
     /** Records that all markers are written. */

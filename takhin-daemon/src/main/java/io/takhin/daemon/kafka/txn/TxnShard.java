@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -126,9 +126,9 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
     public void onLoaded(CoordinatorMetadataImage image) {
         txns.values().stream().filter(Txn::preparing).forEach(txn -> prepared.markersDue(name, txn));
         long timeoutMs = settings.timeoutCheckInterval().toMillis();
-        repeat("time-outs", timeoutMs, timeoutMs, TxnShard::timeOut);
+        repeat("time-outs", timeoutMs, timeoutMs, this::timeOut);
         long expirationMs = settings.idExpirationCheckInterval().toMillis();
-        repeat("expiry", Math.min(expirationMs, FIRST_EXPIRATION_MS), expirationMs, TxnShard::expire);
+        repeat("expiry", Math.min(expirationMs, FIRST_EXPIRATION_MS), expirationMs, this::expire);
     }
 
     @Override
@@ -183,13 +183,10 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
 
     /** Schedules a periodic check while the shard is loaded. */
     private void repeat(
-            String key,
-            long firstMs,
-            long everyMs,
-            BiFunction<TxnShard, Long, CoordinatorResult<Void, CoordinatorRecord>> check) {
+            String key, long firstMs, long everyMs, LongFunction<CoordinatorResult<Void, CoordinatorRecord>> check) {
         timer.schedule(key, firstMs, TimeUnit.MILLISECONDS, true, () -> {
             repeat(key, everyMs, everyMs, check);
-            return check.apply(this, time.milliseconds());
+            return check.apply(time.milliseconds());
         });
     }
 }
