@@ -6,6 +6,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
 import io.takhin.daemon.core.security.SecurityState;
+import io.takhin.daemon.kafka.net.ClusterCertificate;
 import io.takhin.daemon.kafka.net.ListenerSecurity;
 import io.takhin.daemon.kafka.net.SaslUsers;
 import io.takhin.daemon.port.security.AuditTrail;
@@ -89,7 +90,7 @@ final class KafkaSecurity {
             if (kafka.tlsClientAuth() != KafkaConfig.ClientAuth.NONE) {
                 problem("tlsClientAuth", "client certificates need tlsCertificateFile and tlsKeyFile");
             }
-            return ListenerSecurity.clusterTls(certificate);
+            return ClusterCertificate.configs(certificate);
         }
         var configs = new HashMap<String, Object>();
         configs.put("ssl.keystore.type", "PEM");

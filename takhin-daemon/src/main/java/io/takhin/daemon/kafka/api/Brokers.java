@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.api;
 
+import io.takhin.common.config.HostPort;
 import io.takhin.daemon.port.ClusterView;
 import java.util.List;
 import java.util.Optional;
@@ -43,14 +44,7 @@ public final class Brokers {
     }
 
     private static Node node(ClusterView.Node node, ListenerName listener) {
-        var address = node.kafka(listener.value());
-        int colon = address.lastIndexOf(':');
-        var host = address.substring(0, colon);
-        boolean bracketed = host.startsWith("[") && host.endsWith("]");
-        return new Node(
-                node.id(),
-                bracketed ? host.substring(1, host.length() - 1) : host,
-                Integer.parseInt(address.substring(colon + 1)),
-                node.rack().isEmpty() ? null : node.rack());
+        var address = HostPort.parse(node.kafka(listener.value()));
+        return new Node(node.id(), address.host(), address.port(), node.rack().isEmpty() ? null : node.rack());
     }
 }

@@ -23,12 +23,8 @@ public final class Leadership {
         return check(backend, partition, knownEpoch, true);
     }
 
-    /** The same for a client that may also read from followers (KIP-392). */
-    public static Errors checkReplica(Partitions backend, PartitionId partition, int knownEpoch) {
-        return check(backend, partition, knownEpoch, false);
-    }
-
-    private static Errors check(Partitions backend, PartitionId partition, int knownEpoch, boolean leaderOnly) {
+    /** The same, but without {@code leaderOnly} the client may also read from followers (KIP-392). */
+    public static Errors check(Partitions backend, PartitionId partition, int knownEpoch, boolean leaderOnly) {
         return switch (backend.leader(partition)) {
             case Outcome.Done<PartitionLeader>(var leader) -> {
                 if (leaderOnly && !leader.here()) {

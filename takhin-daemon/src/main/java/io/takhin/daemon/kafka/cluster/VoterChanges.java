@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.cluster;
 
 import io.takhin.common.admin.member.MembersAdd;
 import io.takhin.common.admin.member.MembersRemove;
+import io.takhin.common.config.HostPort;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.Backend;
@@ -57,9 +58,8 @@ public final class VoterChanges implements AutoCloseable {
         CompletableFuture<ApiError> added;
         if (data.listeners().size() == 1) {
             var listener = data.listeners().iterator().next();
-            var host = listener.host().contains(":") ? "[" + listener.host() + "]" : listener.host();
-            var add = new MembersAdd.Request(
-                    String.valueOf(data.voterId()), host + ":" + listener.port(), false, false, false);
+            var address = new HostPort(listener.host(), listener.port());
+            var add = new MembersAdd.Request(String.valueOf(data.voterId()), address.toString(), false, false, false);
             added = run(
                     data.clusterId(),
                     data.voterDirectoryId(),

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
  * The fetch sessions of all consumers (KIP-227). When the limit is reached, a new session replaces the least recently
@@ -89,7 +88,7 @@ final class FetchSessions {
         int id;
         do {
             id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        } while (id == FetchMetadata.INVALID_SESSION_ID || sessions.containsKey(id));
+        } while (sessions.containsKey(id));
         return id;
     }
 }

@@ -36,9 +36,7 @@ record ReplicaChoice(Partitions backend, boolean leaderOnly, int self, List<Inte
      * The error code if the client can't read a partition from this node, see {@link Leadership#check}; NONE if it can.
      */
     Errors check(PartitionId partition, int knownEpoch) {
-        return leaderOnly
-                ? Leadership.check(backend, partition, knownEpoch)
-                : Leadership.checkReplica(backend, partition, knownEpoch);
+        return Leadership.check(backend, partition, knownEpoch, leaderOnly);
     }
 
     /**

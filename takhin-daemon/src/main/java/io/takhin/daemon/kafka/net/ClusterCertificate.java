@@ -24,8 +24,8 @@ public final class ClusterCertificate implements SslEngineFactory {
     /** Has no certificate until it is configured. */
     public ClusterCertificate() {}
 
-    /** Kafka's configs that select this class. */
-    static Map<String, Object> configs(Supplier<Optional<SSLContext>> context) {
+    /** Kafka's configs for TLS with the certificate that the cluster's authority issued to this node. */
+    public static Map<String, Object> configs(Supplier<Optional<SSLContext>> context) {
         return Map.of("ssl.engine.factory.class", ClusterCertificate.class, CONTEXT, context);
     }
 

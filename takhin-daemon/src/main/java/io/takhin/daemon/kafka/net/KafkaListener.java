@@ -163,7 +163,7 @@ final class KafkaListener implements AutoCloseable {
                 logged,
                 slowRequests,
                 quotas);
-        var channels = new ServerChannels(security, registry);
+        var channels = new ServerChannels(security, registry::versions);
         for (int i = 0; i < limits.processors(); i++) {
             var renewable = new RenewableChannels(channels);
             processors.add(

@@ -5,9 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
@@ -45,11 +42,6 @@ public record ListenerSecurity(
     public static ListenerSecurity of(
             String protocol, Map<String, Object> tls, List<String> mechanisms, @Nullable SaslUsers users) {
         return new ListenerSecurity(SecurityProtocol.forName(protocol), tls, mechanisms, users);
-    }
-
-    /** Kafka's configs for TLS with the certificate that the cluster's authority issued to this node. */
-    public static Map<String, Object> clusterTls(Supplier<Optional<SSLContext>> context) {
-        return ClusterCertificate.configs(context);
     }
 
     /**

@@ -53,11 +53,6 @@ public record RequestParser(
         return Math.min(bytes, limits.requestFieldsMax());
     }
 
-    /** Parses only the body; throws as {@link #parse}. */
-    AbstractRequest request(RequestHeader header, ByteBuffer frame) {
-        return request(header, frame, new BoundedReadable(frame, limits.requestFieldsMax()));
-    }
-
     /**
      * Parses the body of a request from another node, with the default limit on fields. The caller has checked that its
      * API is served.
@@ -68,7 +63,8 @@ public record RequestParser(
         return body(header, frame, new BoundedReadable(frame, ListenerLimits.DEFAULT.requestFieldsMax()));
     }
 
-    private AbstractRequest request(RequestHeader header, ByteBuffer frame, BoundedReadable readable) {
+    /** Parses only the body; throws as {@link #parse}. */
+    AbstractRequest request(RequestHeader header, ByteBuffer frame, BoundedReadable readable) {
         boolean newerApiVersions = isNewerApiVersions(header);
         if (!newerApiVersions && !registry.serves(header.apiKey(), header.apiVersion())) {
             throw new InvalidRequestException(

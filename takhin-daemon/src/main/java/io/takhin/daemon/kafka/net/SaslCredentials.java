@@ -8,6 +8,7 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,9 +59,7 @@ record SaslCredentials(@Nullable String user, @Nullable String password) {
         } catch (RuntimeException e) {
             // Clients that use version 0 of SaslHandshake send the messages without a header.
         }
-        var bytes = new byte[frame.remaining()];
-        frame.duplicate().get(bytes);
-        return bytes;
+        return Utils.toArray(frame.duplicate());
     }
 
     /** Omits the password. */

@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.net;
 
-import io.takhin.daemon.kafka.api.ApiRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +32,7 @@ final class ServerChannels {
     private final Supplier<ApiVersionCollection> served;
     private final CredentialCache credentials;
 
-    ServerChannels(ListenerSecurity security, ApiRegistry registry) {
-        this(security, registry::versions);
-    }
-
-    private ServerChannels(ListenerSecurity security, Supplier<ApiVersionCollection> served) {
+    ServerChannels(ListenerSecurity security, Supplier<ApiVersionCollection> served) {
         this.security = security;
         this.served = served;
         var users = security.users();

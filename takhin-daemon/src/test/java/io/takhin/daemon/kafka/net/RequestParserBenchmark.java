@@ -95,6 +95,9 @@ public class RequestParserBenchmark extends PathBenchmark {
     }
 
     private AbstractRequest parsed(ByteBuffer frame) {
-        return parser.request(RequestParser.header(frame), frame);
+        return parser.request(
+                RequestParser.header(frame),
+                frame,
+                new BoundedReadable(frame, parser.limits().requestFieldsMax()));
     }
 }

@@ -126,7 +126,12 @@ class RequestParserFuzzTest {
         try {
             var frame = ByteBuffer.wrap(bytes);
             var header = RequestParser.header(frame);
-            return parser.request(header, frame).apiKey() == header.apiKey();
+            return parser.request(
+                                    header,
+                                    frame,
+                                    new BoundedReadable(frame, parser.limits().requestFieldsMax()))
+                            .apiKey()
+                    == header.apiKey();
         } catch (InvalidRequestException e) {
             return false;
         } catch (RuntimeException | Error e) {
