@@ -36,7 +36,7 @@ public final class ConfigCheck {
                 .allListeners()
                 .forEach((name, listener) -> collect(
                         problems,
-                        () -> ListenerCertificates.security(
+                        () -> KafkaSecurity.of(
                                 name,
                                 listener,
                                 () -> SecurityState.NONE,

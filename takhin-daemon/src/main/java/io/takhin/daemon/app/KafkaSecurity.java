@@ -54,7 +54,7 @@ final class KafkaSecurity {
      *
      * @param certificate the certificate that the cluster issued to the node, used if the configuration names none
      * @throws TakhinException with USAGE and all problems: missing settings, settings without effect, and files that
-     *     can't be read or are accessible to others
+     *     can't be read, are invalid or are accessible to others
      */
     static ListenerSecurity of(
             String name,
@@ -74,8 +74,18 @@ final class KafkaSecurity {
             throw TakhinException.of(ErrorCode.USAGE, String.join("; ", problems))
                     .withHint("see the keys with: takhin config schema");
         }
-        return ListenerSecurity.of(
+        var security = ListenerSecurity.of(
                 kafka.protocol().name(), tls, kafka.protocol().usesSasl() ? kafka.saslMechanisms() : List.of(), users);
+        try {
+            security.check();
+            return security;
+        } catch (IllegalArgumentException e) {
+            throw TakhinException.of(
+                    ErrorCode.USAGE,
+                    section + ".protocol: " + protocol() + " is not possible with " + kafka.tlsCertificateFile()
+                            + " and the other files: " + e.getMessage(),
+                    e);
+        }
     }
 
     /** Whether the listener uses the certificate that the cluster's authority issued to this node. */

@@ -5,16 +5,10 @@ import io.takhin.common.config.ListenerConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
-import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.kafka.net.KafkaListeners;
 import io.takhin.daemon.kafka.net.ListenerSecurity;
 import io.takhin.daemon.port.ClusterState;
-import io.takhin.daemon.port.security.AuditTrail;
-import io.takhin.daemon.port.security.PasswordLogins;
-import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,35 +44,9 @@ final class ListenerCertificates implements AutoCloseable {
         LOG.atInfo().addKeyValue("listener", name).log("New connections use the renewed certificate");
     }
 
-    /** Reads a listener's files for TLS and logins, as the other method. */
+    /** Reads a listener's files for TLS and logins, see {@link KafkaSecurity#of}. */
     static ListenerSecurity security(String name, ListenerConfig listener, NodeSecurity node) {
-        return security(name, listener, node::state, node.certificates()::context, node.logins(), node.audit());
-    }
-
-    /**
-     * Reads a listener's files for TLS and logins.
-     *
-     * @throws TakhinException with USAGE if one is missing, unreadable or invalid
-     */
-    static ListenerSecurity security(
-            String name,
-            ListenerConfig listener,
-            Supplier<SecurityState> cluster,
-            Supplier<Optional<SSLContext>> certificate,
-            PasswordLogins logins,
-            AuditTrail audit) {
-        var security = KafkaSecurity.of(name, listener, cluster, certificate, logins, audit);
-        try {
-            security.check();
-            return security;
-        } catch (IllegalArgumentException e) {
-            throw TakhinException.of(
-                    ErrorCode.USAGE,
-                    ListenerConfig.section(name) + ".protocol: " + RecordShape.enumName(listener.protocol())
-                            + " is not possible with " + listener.tlsCertificateFile()
-                            + " and the other files: " + e.getMessage(),
-                    e);
-        }
+        return KafkaSecurity.of(name, listener, node::state, node.certificates()::context, node.logins(), node.audit());
     }
 
     /**
