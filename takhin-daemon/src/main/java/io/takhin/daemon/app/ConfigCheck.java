@@ -86,4 +86,13 @@ public final class ConfigCheck {
             }
         });
     }
+
+    /** Parses the value of a key as HOST:PORT; refuses an invalid one with USAGE. */
+    static HostPort address(String key, String text) {
+        try {
+            return HostPort.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw TakhinException.of(ErrorCode.USAGE, key + ": \"" + text + "\" " + e.getMessage(), e);
+        }
+    }
 }

@@ -57,8 +57,7 @@ record DirectOpening(
                 faults,
                 Clock.systemUTC(),
                 ProcessLimits.read().partitions(Runtime.getRuntime().maxMemory()));
-        faults.watchCompaction(logs::compactionProblems);
-        faults.watchDamage(logs::damages);
+        faults.watchLogs(logs);
         return DirectBackend.open(settings(), ports, progress);
     }
 

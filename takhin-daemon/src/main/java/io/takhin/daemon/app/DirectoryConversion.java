@@ -7,7 +7,6 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.InitialCheckpoints;
 import io.takhin.daemon.cluster.apply.Replicas;
-import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
 import io.takhin.daemon.core.metadata.MetadataEvent;
@@ -22,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -113,13 +111,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         InitialRaftLogs.write(data, ids, id, address, TERM);
         DurableFiles.syncDirectory(data);
         reached.accept(Step.RAFT_LOGS_WRITTEN);
-        NodeIdentity.fresh(
-                        id,
-                        image.clusterId(),
-                        image.dataGroups(),
-                        List.of(id + "@" + address),
-                        NodeIdentity.Stage.MEMBER)
-                .write(data);
+        DirectoryInit.writeIdentity(data, id, image.clusterId(), image.dataGroups(), address);
         reached.accept(Step.IDENTITY_WRITTEN);
         finish();
         return new Converted(image.clusterId(), image.topics().size());

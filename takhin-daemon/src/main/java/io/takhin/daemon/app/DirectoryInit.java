@@ -137,9 +137,14 @@ public final class DirectoryInit {
         var cluster = wanted.isEmpty() ? new IdSource().draw().toString() : wanted;
         int groups = DataGroups.of(raft, 1, Runtime.getRuntime().availableProcessors());
         if (!dryRun) {
-            NodeIdentity.fresh(id, cluster, groups, List.of(id + "@" + address(raft)), NodeIdentity.Stage.MEMBER)
-                    .write(data);
+            writeIdentity(data, id, cluster, groups, address(raft));
         }
         return new Prepared(true, data, id, cluster, 0);
+    }
+
+    /** Makes a directory that of the only voter of a cluster. */
+    static void writeIdentity(Path data, int id, String cluster, int dataGroups, String address) throws IOException {
+        NodeIdentity.fresh(id, cluster, dataGroups, List.of(id + "@" + address), NodeIdentity.Stage.MEMBER)
+                .write(data);
     }
 }

@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.recover.OfflineNode;
@@ -143,9 +142,8 @@ public final class DirectoryRecovery {
             // All logs must be readable before anything is changed.
             var others = runningBesides(node, directory.path());
             if (!others.nodes().isEmpty()) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.CONFLICT, "the cluster still has running nodes: " + others)
-                                .withHint("stop them, and find the most complete log: takhin recover inspect DIR..."));
+                throw TakhinException.of(ErrorCode.CONFLICT, "the cluster still has running nodes: " + others)
+                        .withHint("stop them, and find the most complete log: takhin recover inspect DIR...");
             }
             if (!dryRun) {
                 node.force();
@@ -178,17 +176,15 @@ public final class DirectoryRecovery {
             RaftVolume.link(directory.path(), "");
             var node = OfflineNode.at(directory.path());
             if (!node.isPlaced()) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.REFUSED, "every node of this cluster has all data, so one is enough")
-                                .withHint("use the node again with: takhin server reset --force"));
+                throw TakhinException.of(ErrorCode.REFUSED, "every node of this cluster has all data, so one is enough")
+                        .withHint("use the node again with: takhin server reset --force");
             }
 
             // An interrupted run has left no members to ask.
             boolean interrupted = node.groups().getFirst().voters().isEmpty() && Files.exists(node.backup());
             if (!interrupted && !RunningNodes.continuesCluster(node, tls(directory.path()))) {
-                throw new TakhinException(
-                        AdminError.of(ErrorCode.REFUSED, "no running node continues this cluster after a recovery")
-                                .withHint("run takhin recover force on the best survivor, and start it"));
+                throw TakhinException.of(ErrorCode.REFUSED, "no running node continues this cluster after a recovery")
+                        .withHint("run takhin recover force on the best survivor, and start it");
             }
             if (!dryRun) {
                 node.rejoin();

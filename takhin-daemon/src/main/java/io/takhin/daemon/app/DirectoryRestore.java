@@ -10,7 +10,6 @@ import io.takhin.common.model.TopicId;
 import io.takhin.common.snapshot.SnapshotInput;
 import io.takhin.daemon.cluster.apply.InitialCheckpoints;
 import io.takhin.daemon.cluster.apply.Replicas;
-import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
 import io.takhin.daemon.core.FeatureLevel;
@@ -202,13 +201,7 @@ public final class DirectoryRestore {
             InitialCheckpoints.write(directory, ids, records.term(), image, replicas, records.producers());
             InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
         }
-        NodeIdentity.fresh(
-                        node.id(),
-                        cluster,
-                        node.dataGroups(),
-                        List.of(node.id() + "@" + node.raft()),
-                        NodeIdentity.Stage.MEMBER)
-                .write(directory);
+        DirectoryInit.writeIdentity(directory, node.id(), cluster, node.dataGroups(), node.raft());
         UnfinishedRestore.end(directory);
         return new Restored(cluster, bytes);
     }

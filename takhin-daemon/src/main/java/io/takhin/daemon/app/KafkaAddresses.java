@@ -30,20 +30,13 @@ final class KafkaAddresses {
     }
 
     private static void check(String section, ListenerConfig listener) {
-        if (listener.advertised().isEmpty()) {
-            if (listener.listen().isWildcard()) {
-                throw TakhinException.of(
-                        ErrorCode.USAGE,
-                        section + ".advertised: " + listener.listen().host()
-                                + " is not an address that clients can connect to: set one");
-            }
-            return;
-        }
-        try {
-            HostPort.parse(listener.advertised());
-        } catch (IllegalArgumentException e) {
+        if (!listener.advertised().isEmpty()) {
+            var _ = ConfigCheck.address(section + ".advertised", listener.advertised());
+        } else if (listener.listen().isWildcard()) {
             throw TakhinException.of(
-                    ErrorCode.USAGE, section + ".advertised: \"" + listener.advertised() + "\" " + e.getMessage(), e);
+                    ErrorCode.USAGE,
+                    section + ".advertised: " + listener.listen().host()
+                            + " is not an address that clients can connect to: set one");
         }
     }
 }

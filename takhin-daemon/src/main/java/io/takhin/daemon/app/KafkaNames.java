@@ -1,6 +1,7 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
+import io.takhin.common.config.DataSize;
 import io.takhin.common.config.HostPort;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import java.nio.file.Path;
@@ -44,17 +45,10 @@ final class KafkaNames {
                 Map.entry(ClusterControl.COPY_THROTTLE, String.valueOf(Long.MAX_VALUE)),
                 Map.entry("max.connections", String.valueOf(kafka.connectionsMax())),
                 Map.entry("max.connections.per.ip", String.valueOf(kafka.connectionsPerAddressMax())),
-                Map.entry(
-                        "connections.max.idle.ms",
-                        String.valueOf(kafka.idleTimeout().toMillis())),
-                Map.entry(
-                        "socket.request.max.bytes",
-                        String.valueOf(kafka.requestBytesMax().bytes())),
-                Map.entry(
-                        "queued.max.request.bytes",
-                        String.valueOf(kafka.requestMemory().bytes())),
-                Map.entry(
-                        "fetch.max.bytes", String.valueOf(kafka.fetchBytesMax().bytes())),
+                Map.entry("connections.max.idle.ms", ms(kafka.idleTimeout())),
+                Map.entry("socket.request.max.bytes", bytes(kafka.requestBytesMax())),
+                Map.entry("queued.max.request.bytes", bytes(kafka.requestMemory())),
+                Map.entry("fetch.max.bytes", bytes(kafka.fetchBytesMax())),
                 Map.entry("max.incremental.fetch.session.cache.slots", String.valueOf(kafka.fetchSessionsMax())),
                 Map.entry("max.request.partition.size.limit", String.valueOf(kafka.describePartitionsMax())),
                 Map.entry("group.max.size", String.valueOf(groups.sizeMax())),
@@ -67,9 +61,7 @@ final class KafkaNames {
                 Map.entry(
                         "offsets.retention.minutes",
                         String.valueOf(groups.offsetsRetention().toMinutes())),
-                Map.entry(
-                        "offset.metadata.max.bytes",
-                        String.valueOf(groups.offsetMetadataBytesMax().bytes())),
+                Map.entry("offset.metadata.max.bytes", bytes(groups.offsetMetadataBytesMax())),
                 Map.entry("offsets.topic.num.partitions", String.valueOf(groups.offsetsPartitions())),
                 Map.entry(
                         "transaction.max.timeout.ms", ms(configuration.storage().transactionTimeoutMax())),
@@ -79,5 +71,9 @@ final class KafkaNames {
 
     private static String ms(Duration duration) {
         return String.valueOf(duration.toMillis());
+    }
+
+    private static String bytes(DataSize size) {
+        return String.valueOf(size.bytes());
     }
 }

@@ -3,7 +3,6 @@ package io.takhin.daemon.app;
 import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.config.BackupConfig;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
@@ -46,8 +45,8 @@ final class NodeBackup implements AutoCloseable {
         try {
             return ObjectStores.open(url);
         } catch (TakhinException e) {
-            throw new TakhinException(
-                    AdminError.of(e.error().code(), "backup.url: " + e.error().message()), e);
+            throw TakhinException.of(
+                    e.error().code(), "backup.url: " + e.error().message(), e);
         }
     }
 
@@ -58,7 +57,7 @@ final class NodeBackup implements AutoCloseable {
         try {
             return Optional.of(BackupSecret.of(OperatorFile.secret(config.keyFile())));
         } catch (IllegalArgumentException e) {
-            throw new TakhinException(AdminError.of(ErrorCode.USAGE, "backup.keyFile: " + e.getMessage()), e);
+            throw TakhinException.of(ErrorCode.USAGE, "backup.keyFile: " + e.getMessage(), e);
         }
     }
 

@@ -55,12 +55,7 @@ final class NodeChecks implements ProbeServer.Checks {
         if (probes.listen().isEmpty()) {
             return Optional.empty();
         }
-        try {
-            return Optional.of(HostPort.parse(probes.listen()));
-        } catch (IllegalArgumentException e) {
-            throw TakhinException.of(
-                    ErrorCode.USAGE, "probes.listen: \"" + probes.listen() + "\" " + e.getMessage(), e);
-        }
+        return Optional.of(ConfigCheck.address("probes.listen", probes.listen()));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.storage.KafkaLogStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,14 +131,10 @@ final class NodeFaults implements FaultHandler {
         end.complete(End.REMOVED);
     }
 
-    /** Sets the source of logs that can't be compacted, for the health. */
-    void watchCompaction(Supplier<Map<PartitionId, String>> problems) {
-        compaction = problems;
-    }
-
-    /** Sets the source of damaged logs that are not repaired, for the health. */
-    void watchDamage(Supplier<Map<PartitionId, String>> damages) {
-        damage = damages;
+    /** Sets the sources of logs that can't be compacted, and of damaged logs that are not repaired, for the health. */
+    void watchLogs(KafkaLogStore logs) {
+        compaction = logs::compactionProblems;
+        damage = logs::damages;
     }
 
     /** Sets the source of warnings about long-lived state on the heap, for the health. */

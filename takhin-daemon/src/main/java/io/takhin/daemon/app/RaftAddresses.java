@@ -46,7 +46,8 @@ final class RaftAddresses {
     static String advertised(RaftConfig raft, int id, Map<Integer, String> voters, boolean member) {
         var named = voters.get(id);
         if (!raft.advertised().isEmpty()) {
-            var advertised = address("raft.advertised", raft.advertised());
+            var advertised =
+                    ConfigCheck.address("raft.advertised", raft.advertised()).toString();
             if (!member && named != null && !named.equals(advertised)) {
                 throw TakhinException.of(
                         ErrorCode.USAGE,
@@ -55,13 +56,5 @@ final class RaftAddresses {
             return advertised;
         }
         return named != null ? named : raft.listen().toString();
-    }
-
-    private static String address(String key, String text) {
-        try {
-            return HostPort.parse(text).toString();
-        } catch (IllegalArgumentException e) {
-            throw TakhinException.of(ErrorCode.USAGE, key + ": \"" + text + "\" " + e.getMessage(), e);
-        }
     }
 }

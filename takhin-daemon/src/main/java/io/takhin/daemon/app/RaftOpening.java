@@ -149,8 +149,7 @@ final class RaftOpening implements AutoCloseable {
                 memory.limit(MemoryShare.PRODUCER_STATE),
                 retention,
                 version);
-        faults.watchCompaction(logs::compactionProblems);
-        faults.watchDamage(logs::damages);
+        faults.watchLogs(logs);
         var given = port(options);
         port = null;
         return BackendStart.open(options, ports, given, progress);
