@@ -48,7 +48,7 @@ public final class ConfigCheck {
         collect(problems, () -> OwnCertificate.of(configuration));
         collect(problems, () -> new NodeBackup(configuration.backup()).close());
         collect(problems, () -> CoordinatorOptions.check(configuration.groups()));
-        collect(problems, () -> Daemon.rules(configuration));
+        collect(problems, () -> LogOptions.rules(configuration));
         collect(problems, () -> RaftOpening.check(configuration));
         collect(problems, () -> checkAddresses(configuration));
         if (!problems.isEmpty()) {

@@ -9,13 +9,11 @@ import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.daemon.admin.AdminPorts;
 import io.takhin.daemon.admin.AdminServer;
 import io.takhin.daemon.admin.ProbeServer;
-import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.metrics.MetricsReader;
-import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.OfflineReplica;
@@ -24,8 +22,6 @@ import io.takhin.daemon.storage.verify.DecompressedSize;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +37,6 @@ import org.slf4j.LoggerFactory;
 final class Daemon implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
-
-    private static final long RECHECK_SECONDS = 1;
 
     private final Configuration configuration;
     private final String version;
@@ -65,9 +59,7 @@ final class Daemon implements AutoCloseable {
     private volatile HostPort adminAddress;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
-    private final StartPhase start = new StartPhase();
-    /** Released when a waiting start has to check again: the cluster has changed, or the node ends. */
-    private final Semaphore changed = new Semaphore(0);
+    private final StartPhase start;
 
     private Daemon(Configuration configuration, String version, RecentLog log, DataDirectory directory)
             throws IOException {
@@ -79,14 +71,14 @@ final class Daemon implements AutoCloseable {
                 directory.path(), configuration.storage().freeSpaceReserve().bytes());
         this.adminAddress = configuration.admin().listen();
         this.backend = new BackendGate(this::self);
-        faults.onEnd(changed::release);
+        this.start = new StartPhase(faults, closed::get);
         faults.watchState(memory::warnings);
         faults.watch("replica-offline", () -> {
             var offline = backend.offlineReplicas();
             return offline.isEmpty() ? Optional.empty() : Optional.of(OfflineReplica.text(offline, backend.metadata()));
         });
         this.records = new MeteredRecords(backend, backend::metadata);
-        this.rules = rules(configuration);
+        this.rules = LogOptions.rules(configuration);
         this.backup = new NodeBackup(configuration.backup());
         faults.watch("backup-failing", backup::problem);
         this.security = NodeSecurity.open(configuration, directory.path());
@@ -181,15 +173,6 @@ final class Daemon implements AutoCloseable {
         }
     }
 
-    /** The rules for topic configs; refuses invalid defaults with USAGE. */
-    static KafkaTopicConfigRules rules(Configuration configuration) {
-        try {
-            return new KafkaTopicConfigRules(configuration.topics().configs());
-        } catch (IllegalArgumentException e) {
-            throw TakhinException.of(ErrorCode.USAGE, "topics.configs: " + e.getMessage(), e);
-        }
-    }
-
     /**
      * Opens metadata and logs, and accepts requests.
      *
@@ -232,7 +215,7 @@ final class Daemon implements AutoCloseable {
             backend.open(opened);
             security.follow(opened, kafka.listeners()::closeInvalidLogins);
             LOG.atDebug().log("the backend is open");
-            awaitReady(opened);
+            start.awaitReady(opened, directory.path());
             if (closed.get()) {
                 // The daemon was closed meanwhile; nothing else closes this backend.
                 opened.close();
@@ -268,9 +251,7 @@ final class Daemon implements AutoCloseable {
     private void awaitNewerRelease(String reason) {
         faults.unsupported(reason);
         backend.state(reason);
-        while (!closed.get() && !faults.isEnding()) {
-            awaitChange();
-        }
+        start.awaitShutdown();
     }
 
     private void rejectConnections(boolean away) {
@@ -286,30 +267,6 @@ final class Daemon implements AutoCloseable {
         backend.state("the node is waiting to be added to a cluster: run takhin add-voter "
                 + configuration.node().id() + " " + consensus.waitsAt() + " against a member");
         return consensus.await(directory.path(), closing, backend::state);
-    }
-
-    /** Waits until a cluster has its leaders, without a timeout; requests are answered meanwhile. */
-    private void awaitReady(Backend opened) throws IOException {
-        try (var _ = opened.onCluster(changed::release)) {
-            while (!opened.cluster().ready() && !closed.get()) {
-                if (faults.isEnding()) {
-                    RemovedMark.refuse(directory.path());
-                    throw TakhinException.of(ErrorCode.INTERNAL, "the node has failed; see its log");
-                }
-                awaitChange();
-            }
-        }
-    }
-
-    private void awaitChange() {
-        try {
-            // With a timeout, because some reasons to wait end without an event.
-            if (changed.tryAcquire(RECHECK_SECONDS, TimeUnit.SECONDS)) {
-                changed.drainPermits();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private ClusterView.Node self() {
@@ -366,7 +323,7 @@ final class Daemon implements AutoCloseable {
             return;
         }
         LOG.atInfo().log("closing");
-        changed.release();
+        start.wakeUp();
         closing.complete(null);
         try {
             admin.stopAccepting();

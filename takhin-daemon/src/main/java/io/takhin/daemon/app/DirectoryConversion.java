@@ -99,7 +99,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         var ids = new RaftGroupIds(image.clusterId(), image.dataGroups());
         var store = new KafkaReplicaStore(
                 StorageOptions.in(data.resolve("logs")),
-                Daemon.rules(configuration),
+                LogOptions.rules(configuration),
                 configuration.storage().producerIdExpiry());
         try (store) {
             store.open(image.topics(), (_, _) -> {});

@@ -1,12 +1,15 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.nio.file.Path;
 
-/** The options of partition logs, from the configuration. */
+/** The options of partition logs and the rules for their configs, from the configuration. */
 final class LogOptions {
 
     /** Number of copies of a batch on the heap during compaction. */
@@ -34,5 +37,14 @@ final class LogOptions {
                                                 .bytes())
                         / COPIES,
                 storage.scrubRate().bytes());
+    }
+
+    /** The rules for topic configs; refuses invalid defaults with USAGE. */
+    static KafkaTopicConfigRules rules(Configuration configuration) {
+        try {
+            return new KafkaTopicConfigRules(configuration.topics().configs());
+        } catch (IllegalArgumentException e) {
+            throw TakhinException.of(ErrorCode.USAGE, "topics.configs: " + e.getMessage(), e);
+        }
     }
 }

@@ -1,17 +1,37 @@
 package io.takhin.daemon.app;
 
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.port.ClusterState;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a shutdown wait for the start that it interrupts. Thread-safe. */
+/** The waits of a node's start, and of a shutdown for the start that it interrupts. Thread-safe. */
 final class StartPhase {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartPhase.class);
     private static final long TIMEOUT_S = 20;
+    private static final long RECHECK_SECONDS = 1;
+
+    private final NodeFaults faults;
+    private final BooleanSupplier closed;
+    /** Released when a waiting start has to check again: the cluster has changed, or the node ends. */
+    private final Semaphore changed = new Semaphore(0);
 
     private volatile CountDownLatch running = new CountDownLatch(0);
+
+    StartPhase(NodeFaults faults, BooleanSupplier closed) {
+        this.faults = faults;
+        this.closed = closed;
+        faults.onEnd(changed::release);
+    }
 
     /** Runs the start; called once. */
     void run(Runnable start) {
@@ -29,6 +49,42 @@ final class StartPhase {
         try {
             if (!running.await(TIMEOUT_S, TimeUnit.SECONDS)) {
                 LOG.atWarn().log("the start takes too long to wait for; the next one recovers the data directory");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until a cluster has its leaders, without a timeout; requests are answered meanwhile. */
+    void awaitReady(ClusterState opened, Path data) throws IOException {
+        try (var _ = opened.onCluster(changed::release)) {
+            while (!opened.cluster().ready() && !closed.getAsBoolean()) {
+                if (faults.isEnding()) {
+                    RemovedMark.refuse(data);
+                    throw TakhinException.of(ErrorCode.INTERNAL, "the node has failed; see its log");
+                }
+                awaitChange();
+            }
+        }
+    }
+
+    /** Waits until the daemon is closed or the process has to end. */
+    void awaitShutdown() {
+        while (!closed.getAsBoolean() && !faults.isEnding()) {
+            awaitChange();
+        }
+    }
+
+    /** Lets a waiting start notice at once that the daemon was closed. */
+    void wakeUp() {
+        changed.release();
+    }
+
+    private void awaitChange() {
+        try {
+            // With a timeout, because some reasons to wait end without an event.
+            if (changed.tryAcquire(RECHECK_SECONDS, TimeUnit.SECONDS)) {
+                changed.drainPermits();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
