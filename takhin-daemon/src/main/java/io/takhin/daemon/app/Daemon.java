@@ -140,7 +140,14 @@ final class Daemon implements AutoCloseable {
             adminAddress = new HostPort(
                     configuration.admin().listen().host(), server.address().getPort());
             return server;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException e) {
+            kafka.close();
+            throw TakhinException.of(
+                            ErrorCode.CONFLICT,
+                            "can't listen on " + configuration.admin().listen() + ": " + e.getMessage(),
+                            e)
+                    .withHint("choose another address with --admin, port 0 takes any free one");
+        } catch (RuntimeException e) {
             kafka.close();
             throw e;
         }
@@ -156,16 +163,13 @@ final class Daemon implements AutoCloseable {
         var directory = DataDirectory.take(configuration.node().dataDir());
         boolean started = false;
         try {
-            checkIdentity(directory);
+            // A damaged identity is refused before anything listens.
+            var _ = NodeIdentity.of(directory.path());
             var daemon = new Daemon(configuration, version, log, directory);
             started = true;
             return daemon;
         } catch (IOException e) {
-            throw TakhinException.of(
-                            ErrorCode.CONFLICT,
-                            "can't listen on " + configuration.admin().listen() + ": " + e.getMessage(),
-                            e)
-                    .withHint("choose another address with --admin, port 0 takes any free one");
+            throw directory.notOpened(e);
         } finally {
             if (!started) {
                 release(directory);
@@ -233,15 +237,6 @@ final class Daemon implements AutoCloseable {
             }
         } catch (UnsupportedLevelException e) {
             awaitNewerRelease(String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            throw directory.notOpened(e);
-        }
-    }
-
-    /** Reads the node's identity before the listeners do, whose errors are about addresses. */
-    private static void checkIdentity(DataDirectory directory) {
-        try {
-            var _ = NodeIdentity.of(directory.path());
         } catch (IOException e) {
             throw directory.notOpened(e);
         }

@@ -352,6 +352,9 @@ class ServeIT {
                     "--initial-voters",
                     "1@127.0.0.1:7001,2@127.0.0.1:7002");
             var unusable = ServeProcess.runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
+            var fourth = directory.resolve("fourth");
+            Files.writeString(Files.createDirectories(fourth.resolve("tls")).resolve("node.pem"), "no certificate");
+            var damaged = ServeProcess.runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 
             // Then
             assertEquals(4, taken.code());
@@ -362,6 +365,8 @@ class ServeIT {
             assertTrue(voters.log().contains("does not include this node, 3"), voters.log());
             assertEquals(1, unusable.code());
             assertTrue(unusable.log().contains("data directory /proc/none can't be used"), unusable.log());
+            assertEquals(1, damaged.code());
+            assertTrue(damaged.log().contains(fourth + " can't be opened"), damaged.log());
         }
     }
 
