@@ -207,16 +207,16 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
 
     /** Called after the defaults of topic configs have changed. */
     private void reconfigure() {
-        topics.values().forEach(this::configureLogs);
+        // Atomic for each topic, which another thread may be changing or deleting.
+        topics.keySet()
+                .forEach(id -> topics.computeIfPresent(id, (_, topic) -> {
+                    topic.partitions().forEach(partition -> configure(topic, partition));
+                    return topic;
+                }));
     }
 
     @Override
     public void configure(TopicState topic) {
-        configureLogs(topic);
-    }
-
-    /** Not overridden, because {@link #reconfigure} passes topics as they were stored. */
-    private void configureLogs(TopicState topic) {
         topics.put(topic.id(), topic);
         topic.partitions().forEach(partition -> configure(topic, partition));
     }
