@@ -69,9 +69,14 @@ final class TxnCompleter implements AutoCloseable {
         markers = writer;
     }
 
-    /** Completes when the current transaction of a transactional id, or its next one, is complete. */
+    /**
+     * Completes when the current transaction of a transactional id, or its next one, is complete. Fails after
+     * {@link TxnSettings#concurrentWait} at the latest: there may be no next one.
+     */
     CompletableFuture<Void> next(String id) {
-        return waiting.computeIfAbsent(id, _ -> new CompletableFuture<>()).copy();
+        var waiter = waiting.computeIfAbsent(id, _ -> new CompletableFuture<>());
+        return waiter.orTimeout(settings.concurrentWait().toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((_, _) -> waiting.remove(id, waiter));
     }
 
     /** Starts to complete a decided transaction. */

@@ -1,14 +1,19 @@
 package io.takhin.daemon.kafka.txn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.transaction.TransactionState;
@@ -41,6 +46,20 @@ class TxnCompleterTest {
         var request = requests.poll(10, TimeUnit.SECONDS);
         assertNotNull(request, "no marker was requested");
         return request;
+    }
+
+    @Test
+    void aWaitForATransactionThatNeverCompletesEndsAndIsForgotten() {
+        try (var completer = new TxnCompleter(
+                _ -> Optional.of(epoch), (_, _) -> CompletableFuture.completedFuture(null), TxnSettings.defaults())) {
+            // When
+            var failure = assertThrows(
+                    ExecutionException.class, () -> completer.next("x").get(10, TimeUnit.SECONDS));
+
+            // Then
+            assertInstanceOf(TimeoutException.class, failure.getCause());
+            assertFalse(completer.next("x").isDone());
+        }
     }
 
     @Test
