@@ -1,7 +1,5 @@
 package io.takhin.cli.cluster;
 
-import io.takhin.common.admin.client.Endpoint;
-
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
@@ -11,6 +9,7 @@ import io.takhin.cli.console.Console;
 import io.takhin.cli.output.View;
 import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.error.ErrorCode;

@@ -42,7 +42,9 @@ class BackupStoreTest {
         var found = new HashMap<PartitionId, Set<History>>();
 
         // When
-        backup.partitions(Optional.empty(), (id, objects) -> found.put(id, Set.copyOf(objects.histories().keySet())));
+        backup.partitions(
+                Optional.empty(),
+                (id, objects) -> found.put(id, Set.copyOf(objects.histories().keySet())));
 
         // Then
         assertEquals(Map.of(PARTITION, Set.of(HISTORY)), found);
@@ -50,8 +52,10 @@ class BackupStoreTest {
 
     @Test
     void aFailureOfTheCallerIsNotMistakenForAnObjectOfOthers() {
-        assertThrows(IllegalArgumentException.class, () -> backup.partitions(Optional.empty(), (_, _) -> {
-            throw new IllegalArgumentException("of the caller");
-        }));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> backup.partitions(Optional.empty(), (_, _) -> {
+                    throw new IllegalArgumentException("of the caller");
+                }));
     }
 }

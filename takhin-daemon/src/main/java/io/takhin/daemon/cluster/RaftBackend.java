@@ -1,8 +1,5 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.daemon.cluster.topic.MetadataChanges;
-import io.takhin.daemon.cluster.partition.PartitionAppends;
-
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
@@ -17,12 +14,14 @@ import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupDirectories;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.partition.PartitionAnswers;
+import io.takhin.daemon.cluster.partition.PartitionAppends;
 import io.takhin.daemon.cluster.partition.PartitionLookup;
 import io.takhin.daemon.cluster.partition.PartitionRequests;
 import io.takhin.daemon.cluster.partition.PartitionViews;
 import io.takhin.daemon.cluster.partition.RemotePartitions;
 import io.takhin.daemon.cluster.placement.ReplicaHosting;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.topic.MetadataChanges;
 import io.takhin.daemon.cluster.topic.TopicChanges;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.Outcome;
@@ -133,7 +132,8 @@ public final class RaftBackend implements Backend {
         this.admin = new RaftAdmin(options, ids, groups, peers, member, ports.clock());
         var placement = new TopicPlacement(groups, member.locations(), ports.version());
         this.changes = new MetadataChanges(groups);
-        this.topics = new TopicChanges(options, ports, groups, changes, placement, member::groupsFor, member::capacityRefusal);
+        this.topics = new TopicChanges(
+                options, ports, groups, changes, placement, member::groupsFor, member::capacityRefusal);
         var partitions = new PartitionLookup(groups, catchUp);
         this.elsewhere = new RemotePartitions(member.locations(), ids, peers);
         this.appends = new PartitionAppends(partitions, elsewhere, ports);

@@ -10,11 +10,11 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
+import io.takhin.daemon.storage.log.AppendValidator;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.KafkaReplicaLog;
 import io.takhin.daemon.storage.log.LogAppender;
 import io.takhin.daemon.storage.log.LogOpener;
-import io.takhin.daemon.storage.log.ReplicaValidator;
 import io.takhin.daemon.storage.recover.LastShutdown;
 import io.takhin.daemon.storage.recover.OrphanedLogs;
 import io.takhin.daemon.storage.verify.LogRepair;
@@ -57,7 +57,7 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
      */
     static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
 
-    private final ReplicaValidator validator;
+    private final AppendValidator validator;
     private final ConcurrentMap<TopicId, Map<String, String>> requestedConfigs = new ConcurrentHashMap<>();
 
     /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
@@ -86,7 +86,7 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
                 rules,
                 ProducerLimit.none(),
                 time);
-        this.validator = new ReplicaValidator(options.decompressedBytesMax(), time);
+        this.validator = new AppendValidator(options.decompressedBytesMax(), time);
     }
 
     @Override

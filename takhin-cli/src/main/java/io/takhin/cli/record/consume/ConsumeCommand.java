@@ -209,8 +209,9 @@ public record ConsumeCommand(Clients clients) implements Command {
         var env = invocation.console().env();
         var registry = invocation
                 .get(SCHEMA_REGISTRY)
-                .or(() -> Optional.ofNullable(env.get(REGISTRY_VARIABLE)).filter(url -> !url.isEmpty())
-.flatMap(url -> Values.read(REGISTRY_VARIABLE, SCHEMA_REGISTRY.reader(), List.of(url))))
+                .or(() -> Optional.ofNullable(env.get(REGISTRY_VARIABLE))
+                        .filter(url -> !url.isEmpty())
+                        .flatMap(url -> Values.read(REGISTRY_VARIABLE, SCHEMA_REGISTRY.reader(), List.of(url))))
                 .orElseThrow(() -> TakhinException.of(
                         ErrorCode.USAGE, "--decode needs --schema-registry URL or TAKHIN_SCHEMA_REGISTRY"));
         return DecodingWriter.of(writer, registry, env);

@@ -1,10 +1,7 @@
 package io.takhin.daemon.admin.group;
 
-import java.util.LinkedHashMap;
-import io.takhin.common.model.PartitionId;
-import java.util.SequencedMap;
-
 import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
 import io.takhin.daemon.admin.UnaryHandler;
@@ -17,8 +14,10 @@ import io.takhin.daemon.port.log.UnreadRecords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,7 @@
 package io.takhin.daemon.cluster.group;
 
-import io.takhin.daemon.core.Rejection;
-
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.group;
 
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
-
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 
 import io.takhin.common.model.PartitionId;

@@ -103,7 +103,8 @@ public record LeaderRequests(
     }
 
     private int member(String text) {
-        return MemberArguments.member(groups.metadata().membership(), MemberArguments.id(text)).id();
+        return MemberArguments.member(groups.metadata().membership(), MemberArguments.id(text))
+                .id();
     }
 
     private int other() {

@@ -1,28 +1,11 @@
 package io.takhin.daemon.cluster.membership;
 
-import io.takhin.common.admin.member.MembersAdd;
-import io.takhin.common.admin.member.MembersPromote;
-import io.takhin.common.admin.member.MembersRemove;
-import io.takhin.common.admin.member.MembersSetVoters;
-import io.takhin.common.admin.member.MembershipReply;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.error.AdminError;
-import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.daemon.cluster.apply.Signals;
-import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.core.metadata.Membership;
-import io.takhin.daemon.core.metadata.MembershipChange;
-import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
-import java.time.Clock;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.function.Function;
 
 /** The arguments of operator requests that name members. Invalid ones cause a {@link TakhinException}. */
 final class MemberArguments {

@@ -5,7 +5,6 @@ import io.takhin.common.admin.member.MembersPromote;
 import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.member.MembersSetVoters;
 import io.takhin.common.admin.member.MembershipReply;
-import io.takhin.common.config.HostPort;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
@@ -68,7 +67,9 @@ public record MembershipRequests(
         return run(
                 before -> MembershipPlan.setVoters(
                         before,
-                        request.ids().stream().map(word -> MemberArguments.named(before, word)).toList()),
+                        request.ids().stream()
+                                .map(word -> MemberArguments.named(before, word))
+                                .toList()),
                 new How(request.dryRun(), false, true),
                 timeout);
     }

@@ -1,41 +1,22 @@
 package io.takhin.daemon.cluster.partition;
 
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
-
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
-import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftPorts;
-import io.takhin.daemon.cluster.apply.DataGroup;
-import io.takhin.daemon.cluster.apply.PartitionQuestion;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
-import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.core.replica.CommandReply;
-import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.file.FreeSpaceGuard;
-import io.takhin.daemon.port.ChangeOptions;
-import io.takhin.daemon.port.FaultHandler;
-import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.AppendRequest;
-import io.takhin.daemon.port.log.OfflineCause;
-import io.takhin.daemon.port.log.OffsetAt;
-import io.takhin.daemon.port.log.OffsetQuery;
-import io.takhin.daemon.port.log.PartitionStatus;
-import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.port.log.ReadResult;
-import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
-import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.raft.group.RaftSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,12 +24,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Validates appends, and proposes them if this node leads; otherwise it forwards them to the leader. Thread-safe. */
 public final class PartitionAppends {

@@ -1,55 +1,32 @@
 package io.takhin.daemon.cluster.topic;
 
-import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
-import io.takhin.common.model.TopicId;
-import io.takhin.daemon.cluster.RaftOptions;
-import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
-import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
-import io.takhin.daemon.core.metadata.PlacementMachine;
 import io.takhin.daemon.core.metadata.Reassignment;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
-import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
-import io.takhin.daemon.port.IdSource;
-import io.takhin.daemon.port.NewPartitions;
-import io.takhin.daemon.port.NewTopic;
-import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.ProducerIdBlock;
 import io.takhin.daemon.port.SaltSecret;
-import io.takhin.daemon.port.log.TopicConfigRules;
-import io.takhin.raft.group.RaftSettings;
-import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
 
 /**
- * Proposes commands to the metadata group from any node; {@link TopicChanges} adds what topics need. A lost answer is an
- * unknown outcome. Thread-safe; does not block.
+ * Proposes commands to the metadata group from any node; {@link TopicChanges} adds what topics need. A lost answer is
+ * an unknown outcome. Thread-safe; does not block.
  */
 public record MetadataChanges(RaftGroups groups) {
 

@@ -1,31 +1,23 @@
 package io.takhin.daemon.cluster.topic;
 
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
-
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
-import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
-import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
-import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.PlacementMachine;
-import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
-import io.takhin.daemon.core.security.SecurityChange;
-import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
@@ -33,18 +25,14 @@ import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.PartitionCapacity;
-import io.takhin.daemon.port.ProducerIdBlock;
-import io.takhin.daemon.port.SaltSecret;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.raft.group.RaftSettings;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -147,7 +135,8 @@ public final class TopicChanges {
                     if (added.isEmpty() || how.dryRun()) {
                         return CompletableFuture.completedFuture(Outcome.done(true));
                     }
-                    return metadata.command(new MetadataCommand.PlaceGroups(added), how.timeout(), RaftGroupClient.UNKNOWN)
+                    return metadata.command(
+                                    new MetadataCommand.PlaceGroups(added), how.timeout(), RaftGroupClient.UNKNOWN)
                             .thenCompose(outcome -> outcome instanceof Outcome.Rejected<CommandReply>(var rejection)
                                             && rejection.reason() == Reason.CHANGE_UNDER_WAY
                                     // Another request has added groups first.
@@ -258,7 +247,8 @@ public final class TopicChanges {
                         .barrier(how.timeout())
                         .thenApply(ready -> ready.flatMap(_ -> judge.apply(image())))
                         .thenCompose(whenDone(command -> how.dryRun()
-                                ? CompletableFuture.completedFuture(metadata.dryRun(command).map(after -> result.apply(after).orElseThrow()))
+                                ? CompletableFuture.completedFuture(metadata.dryRun(command)
+                                        .map(after -> result.apply(after).orElseThrow()))
                                 : metadata.command(command, how.timeout(), refusedAgain)
                                         .thenCompose(whenDone(reply -> placed(reply, how))))));
     }

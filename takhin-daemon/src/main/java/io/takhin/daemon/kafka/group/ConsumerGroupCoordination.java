@@ -4,7 +4,7 @@ import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.kafka.config.ResourceConfigs;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
-import io.takhin.daemon.kafka.coordinator.LeadershipFollower;
+import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
 import io.takhin.daemon.kafka.coordinator.PartitionLoads;
 import io.takhin.daemon.kafka.coordinator.StateLoader;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
@@ -63,7 +63,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
     private final StateLogs logs;
     private final GroupCoordinatorConfig config;
     private final GroupCoordinatorService service;
-    private final LeadershipFollower follower;
+    private final LeadershipWatcher watcher;
     private final ExecutorService imageThread;
     private final KafkaImages images = new KafkaImages();
     private final AtomicReference<@Nullable MetadataImage> newestImage = new AtomicReference<>();
@@ -101,9 +101,9 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(CoordinatorConfigs.SEGMENT_BYTES)));
         var loads = new PartitionLoads();
-        this.follower = new LeadershipFollower(backend, topic, new Shards(), loads, "takhin-group-leadership");
+        this.watcher = new LeadershipWatcher(backend, topic, new Shards(), loads, "takhin-group-leadership");
         this.sizes = new StateSizes(topic, limit, new ConsumerGroupMemory());
-        this.logs = new StateLogs(records, topic, CoordinatorConfigs.COMMIT_TIMEOUT, follower::reload, check, sizes);
+        this.logs = new StateLogs(records, topic, CoordinatorConfigs.COMMIT_TIMEOUT, watcher::reload, check, sizes);
         this.config = GroupCoordinatorConfig.fromProps(CoordinatorConfigs.of(settings));
         this.service = service(records, logs, loads, subscribers);
         // Holds at most one task, because each task passes on the latest image.
@@ -119,7 +119,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
 
     /** Starts to load the partitions that this node leads. */
     public void start() {
-        follower.start();
+        watcher.start();
     }
 
     /** Kafka's coordinator. */
@@ -153,7 +153,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         if (subscription != null) {
             subscription.close();
         }
-        follower.close();
+        watcher.close();
         imageThread.shutdownNow();
         service.shutdown();
     }
@@ -210,7 +210,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
      * The shards of Kafka's service. Resigning without an epoch always takes effect, even if a shard is reloaded in the
      * same term.
      */
-    private final class Shards implements LeadershipFollower.Shards {
+    private final class Shards implements LeadershipWatcher.Shards {
 
         @Override
         public void created(int partitions) {

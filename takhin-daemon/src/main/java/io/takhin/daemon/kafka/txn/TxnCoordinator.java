@@ -3,7 +3,7 @@ package io.takhin.daemon.kafka.txn;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.kafka.api.Futures;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
-import io.takhin.daemon.kafka.coordinator.LeadershipFollower;
+import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
 import io.takhin.daemon.kafka.coordinator.StateSizes.Growth;
 import io.takhin.daemon.kafka.produce.ProducerIds;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -50,7 +49,7 @@ public final class TxnCoordinator implements AutoCloseable {
     private final TxnCompleter completer;
     private final TxnRuntime parts;
     private final CoordinatorRuntime<TxnShard, CoordinatorRecord> runtime;
-    private final LeadershipFollower follower;
+    private final LeadershipWatcher watcher;
 
     /**
      * Creates the coordinator; {@link #start} starts it.
@@ -69,7 +68,7 @@ public final class TxnCoordinator implements AutoCloseable {
         this.parts = new TxnRuntime(backend, records, rules, settings, limit);
         this.topic = parts.topic;
         this.runtime = parts.runtime;
-        this.follower = parts.follower;
+        this.watcher = parts.watcher;
         this.completer = new TxnCompleter(shard -> parts.epoch(shard.partition()), this::complete, settings);
     }
 
@@ -77,7 +76,7 @@ public final class TxnCoordinator implements AutoCloseable {
     public void start(TxnMarkers markers) {
         completer.start(markers);
         parts.onPrepared(completer::begin);
-        follower.start();
+        watcher.start();
     }
 
     /** The topic that stores the transactions. */
@@ -169,7 +168,7 @@ public final class TxnCoordinator implements AutoCloseable {
     /** Stops the coordinator. Its state is already durable. */
     @Override
     public void close() {
-        follower.close();
+        watcher.close();
         completer.close();
         Utils.closeQuietly(runtime, "transaction coordinator");
     }
@@ -224,7 +223,6 @@ public final class TxnCoordinator implements AutoCloseable {
     private CompletableFuture<Answer> whenCompleted(
             CompletableFuture<Void> completed, Answer answer, Supplier<CompletableFuture<Answer>> request) {
         return completed
-                .orTimeout(settings.concurrentWait().toMillis(), TimeUnit.MILLISECONDS)
                 .handle((_, late) -> late == null)
                 .thenCompose(inTime -> inTime ? request.get() : CompletableFuture.completedFuture(answer));
     }

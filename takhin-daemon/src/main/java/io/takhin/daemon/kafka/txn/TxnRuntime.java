@@ -1,7 +1,7 @@
 package io.takhin.daemon.kafka.txn;
 
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
-import io.takhin.daemon.kafka.coordinator.LeadershipFollower;
+import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
 import io.takhin.daemon.kafka.coordinator.PartitionLoads;
 import io.takhin.daemon.kafka.coordinator.StateLoader;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
@@ -35,7 +35,7 @@ import org.apache.kafka.server.util.timer.SystemTimerReaper;
  * Builds and connects the parts of a transaction coordinator: Kafka's runtime, the shards, and the component that loads
  * them after leader changes.
  */
-final class TxnRuntime implements LeadershipFollower.Shards {
+final class TxnRuntime implements LeadershipWatcher.Shards {
 
     private static final int CACHED_BUFFER_BYTES_MAX = 1 << 20;
     private static final String THREADS = "takhin-txn-";
@@ -46,7 +46,7 @@ final class TxnRuntime implements LeadershipFollower.Shards {
 
     final StateLogs logs;
     final CoordinatorRuntime<TxnShard, CoordinatorRecord> runtime;
-    final LeadershipFollower follower;
+    final LeadershipWatcher watcher;
     private final Map<Integer, Integer> epochs = new ConcurrentHashMap<>();
     private volatile TxnShard.Prepared prepared = (_, _) -> {};
 
@@ -65,13 +65,13 @@ final class TxnRuntime implements LeadershipFollower.Shards {
                         Integer.toString(settings.segmentBytes())));
         this.sizes = new StateSizes(topic, limit, new TxnMemory());
         var loads = new PartitionLoads();
-        this.follower = new LeadershipFollower(backend, topic, this, loads, THREADS + "leadership");
+        this.watcher = new LeadershipWatcher(backend, topic, this, loads, THREADS + "leadership");
         this.logs = new StateLogs(
-                records, topic, settings.appendTimeout(), follower::reload, StateLogs.TransactionCheck.NONE, sizes);
+                records, topic, settings.appendTimeout(), watcher::reload, StateLogs.TransactionCheck.NONE, sizes);
         this.runtime = runtime(backend, records, settings, logs, loads);
     }
 
-    /** Must be called before the follower starts. */
+    /** Must be called before the watcher starts. */
     void onPrepared(TxnShard.Prepared listener) {
         prepared = listener;
     }

@@ -23,7 +23,7 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 /** The partition log of a replica. */
 public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaLog {
 
-    private final ReplicaValidator validator;
+    private final AppendValidator validator;
 
     /** The topic's configs including retention, which {@link KafkaReplicaStore} disables in the log itself. */
     private final Supplier<LogConfig> requestedConfig;
@@ -33,7 +33,7 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
             LogOpener.Opened opened,
             LogAppender appender,
             Checkpoints checkpoints,
-            ReplicaValidator validator,
+            AppendValidator validator,
             Supplier<LogConfig> requestedConfig) {
         super(id, opened, appender, checkpoints);
         this.validator = validator;

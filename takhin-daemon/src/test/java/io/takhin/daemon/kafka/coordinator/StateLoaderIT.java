@@ -140,9 +140,9 @@ class StateLoaderIT {
     void requestsALoadOnlyAfterThePreviousOneHasEnded() {
         // Given
         var _ = loads.begin(0);
-        try (var follower =
-                new LeadershipFollower(node.backend(), topic, new Elected(), loads, "takhin-test-leadership")) {
-            follower.start();
+        try (var watcher =
+                new LeadershipWatcher(node.backend(), topic, new Elected(), loads, "takhin-test-leadership")) {
+            watcher.start();
             await(() -> events.contains("elected 1"));
 
             // When
@@ -163,7 +163,7 @@ class StateLoaderIT {
         }
     }
 
-    private final class Elected implements LeadershipFollower.Shards {
+    private final class Elected implements LeadershipWatcher.Shards {
         @Override
         public void created(int partitions) {
             events.add("created " + partitions);

@@ -33,7 +33,7 @@ public class ValidationBenchmark extends PathBenchmark {
     @Param("64")
     public int records;
 
-    private final ReplicaValidator validator = new ReplicaValidator(64 << 20, Time.SYSTEM);
+    private final AppendValidator validator = new AppendValidator(64 << 20, Time.SYSTEM);
     private final LogConfig config = new LogConfig(Map.of());
     private ByteBuffer batch;
 

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Only events make the follower look at the partitions: each step waits for the calls that follow from one event. */
-class LeadershipFollowerTest {
+/** Only events make the watcher look at the partitions: each step waits for the calls that follow from one event. */
+class LeadershipWatcherTest {
 
     private static final TopicId FIRST = new TopicId(1, 1);
     private static final TopicId SECOND = new TopicId(1, 2);
@@ -39,7 +39,7 @@ class LeadershipFollowerTest {
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile Consumer<MetadataImage> onMetadata = _ -> {};
     private volatile Consumer<PartitionId> onLeadership = _ -> {};
-    private LeadershipFollower follower;
+    private LeadershipWatcher watcher;
 
     @BeforeEach
     @SuppressWarnings("unchecked") // the types of the port
@@ -61,13 +61,13 @@ class LeadershipFollowerTest {
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         var topic = new CoordinatorTopic(backend, new KafkaTopicConfigRules(Map.of()), "state", 2, Map.of());
-        follower = new LeadershipFollower(backend, topic, new Recorded(), new PartitionLoads(), "takhin-test-follower");
-        follower.start();
+        watcher = new LeadershipWatcher(backend, topic, new Recorded(), new PartitionLoads(), "takhin-test-watcher");
+        watcher.start();
     }
 
     @AfterEach
     void stop() {
-        follower.close();
+        watcher.close();
         assertNull(calls.poll());
     }
 
@@ -135,11 +135,11 @@ class LeadershipFollowerTest {
         create(FIRST);
         lead(FIRST, 0, true, 4);
         assertCalls("created 2", "elected 0 in 4");
-        follower.reload(0);
+        watcher.reload(0);
         assertCalls("resigned 0", "elected 0 in 4");
     }
 
-    private final class Recorded implements LeadershipFollower.Shards {
+    private final class Recorded implements LeadershipWatcher.Shards {
 
         @Override
         public void created(int partitions) {

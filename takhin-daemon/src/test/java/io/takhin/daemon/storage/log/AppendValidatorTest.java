@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class ReplicaValidatorTest {
+class AppendValidatorTest {
 
-    private final ReplicaValidator validator = new ReplicaValidator(32 << 20, Time.SYSTEM);
+    private final AppendValidator validator = new AppendValidator(32 << 20, Time.SYSTEM);
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)

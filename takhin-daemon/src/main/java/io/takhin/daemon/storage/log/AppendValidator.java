@@ -23,13 +23,13 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogValidator;
 
 /** Performs the validation of a leader's append without appending. Shared by all logs. Thread-safe. */
-public final class ReplicaValidator {
+public final class AppendValidator {
 
     private final ThreadLocal<BufferSupplier> buffers = ThreadLocal.withInitial(BufferSupplier::create);
     private final BatchChecks checks;
     private final Time time;
 
-    public ReplicaValidator(long decompressedBytesMax, Time time) {
+    public AppendValidator(long decompressedBytesMax, Time time) {
         this.checks = new BatchChecks(decompressedBytesMax);
         this.time = time;
     }

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Checks the partitions after each change of their leadership or of the metadata. A single thread makes all calls.
  */
-public final class LeadershipFollower implements AutoCloseable {
+public final class LeadershipWatcher implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeadershipFollower.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatcher.class);
     /** A shard that can't be loaded would otherwise keep the node busy. */
     private static final Duration RELOAD_DELAY = Duration.ofMillis(100);
 
@@ -49,8 +49,8 @@ public final class LeadershipFollower implements AutoCloseable {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private List<Subscription> subscriptions = List.of();
 
-    /** Creates a follower; {@link #start} starts it. */
-    public LeadershipFollower(
+    /** Creates a watcher; {@link #start} starts it. */
+    public LeadershipWatcher(
             Partitions backend, CoordinatorTopic topic, Shards shards, PartitionLoads loads, String threadName) {
         this.backend = backend;
         this.topic = topic;
