@@ -204,9 +204,9 @@ public final class BackupStore {
     private static void pass(
             String records, List<StoredObject> objects, BiConsumer<PartitionId, PartitionObjects> each) {
         var prefix = prefix(records, objects.getFirst());
-        var names = prefix.substring(records.length()).split("/", -1);
         PartitionId partition;
         try {
+            var names = prefix.substring(records.length()).split("/", -1);
             partition = new PartitionId(TopicId.parse(names[0]), Integer.parseInt(names[1]));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             // Not written by takhin.
