@@ -22,6 +22,10 @@ final class Progress {
 
     private static final String COMMITTED = "the new membership is committed; waiting until new nodes serve clients";
 
+    /** The condition of a removal. */
+    static final String EMPTIED =
+            ": in a distributed cluster the replicas move to other nodes first; see: takhin members";
+
     private Progress() {}
 
     static <Q extends Record> MembershipReply call(
@@ -30,7 +34,7 @@ final class Progress {
         return call(clients, invocation, method, request, "");
     }
 
-    /** Like the method above, with a check that runs before the change is submitted. */
+    /** Like the method above, with what has to happen before the change is submitted. */
     static <Q extends Record> MembershipReply call(
             Clients clients, Invocation invocation, AdminMethod<Q, MembershipReply> method, Q request, String condition)
             throws InterruptedException {

@@ -70,6 +70,6 @@ public record RemoveServerCommand(Clients clients) implements Command {
 
     private static MembershipReply remove(Clients clients, Invocation invocation, MembersRemove.Request request)
             throws InterruptedException {
-        return Progress.call(clients, invocation, AdminMethods.MEMBERS_REMOVE, request);
+        return Progress.call(clients, invocation, AdminMethods.MEMBERS_REMOVE, request, Progress.EMPTIED);
     }
 }

@@ -319,6 +319,31 @@ class MemberCommandsTest {
             """, cli.err());
     }
 
+    @Test
+    void saysWhatARemovalWaitsFor() {
+        // Given
+        var looks = new CountDownLatch(2);
+        var client = new FakeAdminClient()
+                .answering(AdminMethods.MEMBERS_REMOVE, _ -> {
+                    awaitAll(looks);
+                    return added(false);
+                })
+                .answering(AdminMethods.MEMBERS_LIST, _ -> {
+                    looks.countDown();
+                    return new MembersList.Reply("1", 2, 1, List.of(), null);
+                });
+
+        // When
+        var cli = new CliRun(client);
+        var code = cli.run("remove-server", "5", "--yes");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+        assertEquals(
+                "not started: in a distributed cluster the replicas move to other nodes first; see: takhin members\n",
+                cli.err());
+    }
+
     private static void awaitAll(CountDownLatch latch) {
         try {
             assertTrue(latch.await(20, TimeUnit.SECONDS));
