@@ -16,11 +16,13 @@ import io.takhin.common.admin.member.MembershipReply;
 import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.JoinClient;
 import io.takhin.daemon.cluster.membership.LeaderRequests;
+import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MemberViews;
 import io.takhin.daemon.cluster.membership.MembershipRequests;
 import io.takhin.daemon.cluster.membership.NodeEmptying;
@@ -34,10 +36,13 @@ import io.takhin.daemon.port.ClusterAdmin;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Passes each request of an operator to the class for its subject. */
 public final class RaftAdmin implements ClusterAdmin {
 
+    private final MemberMonitor monitor;
+    private final Signals signals;
     private final MembershipRequests members;
     private final LeaderRequests leaders;
     private final BalanceRequests balance;
@@ -51,7 +56,8 @@ public final class RaftAdmin implements ClusterAdmin {
     /** Administration of a node's cluster. */
     public RaftAdmin(
             RaftOptions options, RaftGroupIds ids, RaftGroups groups, Peers peers, MemberTasks tasks, Clock clock) {
-        var monitor = tasks.monitor();
+        this.monitor = tasks.monitor();
+        this.signals = groups.signals();
         var locations = tasks.locations();
         var metadata = tasks.metadata;
         this.levels = tasks.levels;
@@ -97,32 +103,32 @@ public final class RaftAdmin implements ClusterAdmin {
 
     @Override
     public LeaderTransfer.Reply transfer(LeaderTransfer.Request request, Duration timeout) {
-        return leaders.transfer(request, timeout);
+        return leaders.transfer(request, awaitMembers(timeout));
     }
 
     @Override
     public MembershipReply add(MembersAdd.Request request, Duration timeout) {
-        return members.add(request, timeout);
+        return members.add(request, awaitMembers(timeout));
     }
 
     @Override
     public MembershipReply promote(MembersPromote.Request request, Duration timeout) {
-        return members.promote(request, timeout);
+        return members.promote(request, awaitMembers(timeout));
     }
 
     @Override
     public MembershipReply remove(MembersRemove.Request request, Duration timeout) {
-        return members.remove(request, timeout);
+        return members.remove(request, awaitMembers(timeout));
     }
 
     @Override
     public MembershipReply setVoters(MembersSetVoters.Request request, Duration timeout) {
-        return members.setVoters(request, timeout);
+        return members.setVoters(request, awaitMembers(timeout));
     }
 
     @Override
     public ServerDrain.Reply drain(ServerDrain.Request request, Duration timeout) {
-        return leaders.drain(request, timeout);
+        return leaders.drain(request, awaitMembers(timeout));
     }
 
     @Override
@@ -132,21 +138,32 @@ public final class RaftAdmin implements ClusterAdmin {
 
     @Override
     public ClusterUpgrade.Reply upgrade(ClusterUpgrade.Request request, Duration timeout) {
-        return levels.upgrade(request, timeout);
+        return levels.upgrade(request, awaitMembers(timeout));
     }
 
     @Override
     public ClusterBalance.Reply balance(ClusterBalance.Request request, Duration timeout) {
-        return balance.balance(request, timeout);
+        return balance.balance(request, awaitMembers(timeout));
     }
 
     @Override
     public ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout) {
-        return recovery.recover(request, timeout);
+        return recovery.recover(request, awaitMembers(timeout));
     }
 
     @Override
     public SnapshotCreate.Reply checkpoint(SnapshotCreate.Request request, Duration timeout) {
         return checkpoints.take(request, timeout);
+    }
+
+    /**
+     * Keeps a node that has just started from deciding as if the others were unreachable. Returns what is left of the
+     * timeout, which is at least half.
+     */
+    private Duration awaitMembers(Duration timeout) {
+        long startNanos = System.nanoTime();
+        var _ = signals.await(
+                () -> Optional.of(monitor).filter(MemberMonitor::hasHeardEnough), startNanos + timeout.toNanos() / 2);
+        return timeout.minusNanos(System.nanoTime() - startNanos);
     }
 }

@@ -119,6 +119,12 @@ public final class MemberMonitor {
                 || (hasAnswered(nodeId) && silentMs(nodeId) < ALIVE_NANOS / 1_000_000 && !isPortClosed(nodeId));
     }
 
+    /** False just after this node's start, while members that it has not heard of may well be reachable. */
+    public boolean hasHeardEnough() {
+        return System.nanoTime() - startNanos > ALIVE_NANOS
+                || group.members().stream().allMatch(member -> alive(member.id()));
+    }
+
     private boolean answers(int nodeId) {
         var last = lastAnswers.get(nodeId);
         return last != null && System.nanoTime() - last.atNanos < ALIVE_NANOS && !isPortClosed(nodeId);
