@@ -119,10 +119,10 @@ public final class MemberMonitor {
                 || (hasAnswered(nodeId) && silentMs(nodeId) < ALIVE_NANOS / 1_000_000 && !isPortClosed(nodeId));
     }
 
-    /** False just after this node's start, while members that it has not heard of may well be reachable. */
+    /** False just after this node's start, while members whose status it lacks may well be reachable. */
     public boolean hasHeardEnough() {
         return System.nanoTime() - startNanos > ALIVE_NANOS
-                || group.members().stream().allMatch(member -> alive(member.id()));
+                || group.members().stream().allMatch(member -> isThisNode(member.id()) || answers(member.id()));
     }
 
     private boolean answers(int nodeId) {
