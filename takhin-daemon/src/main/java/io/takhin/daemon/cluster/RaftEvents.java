@@ -76,7 +76,7 @@ final class RaftEvents implements RaftGroupEvents {
             connected.threads.work().execute(connected.member.locations()::announceLeadership);
         }
         if (connected != null) {
-            connected.groups.signals().clusterChanged();
+            leaderChanged(connected, group);
         }
     }
 
@@ -88,7 +88,15 @@ final class RaftEvents implements RaftGroupEvents {
             connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameFollower);
         }
         if (connected != null) {
-            connected.groups.signals().clusterChanged();
+            leaderChanged(connected, group);
+        }
+    }
+
+    private void leaderChanged(Parts connected, UUID group) {
+        connected.groups.signals().clusterChanged();
+        if (group.equals(ids.metadata()) && !closing.get()) {
+            // An election shows that a majority runs, which the last poll may not have found.
+            connected.threads.work().execute(connected.member.monitor()::ask);
         }
     }
 

@@ -50,6 +50,26 @@ class FeatureLevelIT {
     }
 
     @Test
+    void aMemberThatHasJustRestartedCountsAsReachable() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 3, 1)) {
+            awaitNewestLevel(cluster);
+            for (int round = 0; round < 3; round++) {
+                // Given: node 1 polls only twice a second
+                cluster.stop(3);
+                RaftFixture.await("node 3 is missed", TIMEOUT, () -> !isAlive(cluster, 3));
+                cluster.startNode(3);
+                cluster.awaitReady();
+
+                // When
+                var reply = cluster.node(1).admin().upgrade(new ClusterUpgrade.Request(true), TIMEOUT);
+
+                // Then
+                assertEquals(FeatureLevel.NEWEST, reply.featureLevel());
+            }
+        }
+    }
+
+    @Test
     void aNewClusterIsRaisedWhenItsLastNodeJoinsThoughTheFirstLeaderHasEnded() throws Exception {
         try (var cluster = new RaftCluster(directory, 3, 1, RaftFixture.tuning())) {
             // Given

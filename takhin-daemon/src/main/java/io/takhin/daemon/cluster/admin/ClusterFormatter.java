@@ -20,7 +20,6 @@ public final class ClusterFormatter {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final RaftGroups groups;
-    private final MemberMonitor monitor;
     private final MetadataClient metadata;
     private final FeatureLevels levels;
     private final MetadataCommand command;
@@ -28,11 +27,9 @@ public final class ClusterFormatter {
     ClusterFormatter(
             RaftOptions options,
             RaftGroups groups,
-            MemberMonitor monitor,
             MetadataClient metadata,
             FeatureLevels levels) {
         this.groups = groups;
-        this.monitor = monitor;
         this.metadata = metadata;
         this.levels = levels;
         this.command = new MetadataCommand.FormatCluster(options.clusterId(), options.dataGroups());
@@ -42,7 +39,6 @@ public final class ClusterFormatter {
     public void format(BooleanSupplier closed) {
         if (isNew(groups.image())) {
             levels.forming();
-            monitor.ask();
         }
         try {
             metadata.command(command, TIMEOUT);

@@ -102,7 +102,7 @@ public final class MemberTasks {
         this.driver = new ChangeDriver(groups, monitor, metadata, clock);
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
-        this.formatter = new ClusterFormatter(options, groups, monitor, metadata, levels);
+        this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
 
     /** Tracks which members are reachable. */

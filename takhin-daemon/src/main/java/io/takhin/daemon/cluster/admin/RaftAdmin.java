@@ -41,8 +41,10 @@ import java.util.Optional;
 /** Passes each request of an operator to the class for its subject. */
 public final class RaftAdmin implements ClusterAdmin {
 
+    /** How long a member that does not answer delays a request. */
+    private static final long REFRESH_NANOS_MAX = 1_000_000_000;
+
     private final MemberMonitor monitor;
-    private final Signals signals;
     private final MembershipRequests members;
     private final LeaderRequests leaders;
     private final BalanceRequests balance;
@@ -57,7 +59,6 @@ public final class RaftAdmin implements ClusterAdmin {
     public RaftAdmin(
             RaftOptions options, RaftGroupIds ids, RaftGroups groups, Peers peers, MemberTasks tasks, Clock clock) {
         this.monitor = tasks.monitor();
-        this.signals = groups.signals();
         var locations = tasks.locations();
         var metadata = tasks.metadata;
         this.levels = tasks.levels;
@@ -103,32 +104,32 @@ public final class RaftAdmin implements ClusterAdmin {
 
     @Override
     public LeaderTransfer.Reply transfer(LeaderTransfer.Request request, Duration timeout) {
-        return leaders.transfer(request, awaitMembers(timeout));
+        return leaders.transfer(request, refreshMembers(timeout));
     }
 
     @Override
     public MembershipReply add(MembersAdd.Request request, Duration timeout) {
-        return members.add(request, awaitMembers(timeout));
+        return members.add(request, refreshMembers(timeout));
     }
 
     @Override
     public MembershipReply promote(MembersPromote.Request request, Duration timeout) {
-        return members.promote(request, awaitMembers(timeout));
+        return members.promote(request, refreshMembers(timeout));
     }
 
     @Override
     public MembershipReply remove(MembersRemove.Request request, Duration timeout) {
-        return members.remove(request, awaitMembers(timeout));
+        return members.remove(request, refreshMembers(timeout));
     }
 
     @Override
     public MembershipReply setVoters(MembersSetVoters.Request request, Duration timeout) {
-        return members.setVoters(request, awaitMembers(timeout));
+        return members.setVoters(request, refreshMembers(timeout));
     }
 
     @Override
     public ServerDrain.Reply drain(ServerDrain.Request request, Duration timeout) {
-        return leaders.drain(request, awaitMembers(timeout));
+        return leaders.drain(request, refreshMembers(timeout));
     }
 
     @Override
@@ -138,17 +139,17 @@ public final class RaftAdmin implements ClusterAdmin {
 
     @Override
     public ClusterUpgrade.Reply upgrade(ClusterUpgrade.Request request, Duration timeout) {
-        return levels.upgrade(request, awaitMembers(timeout));
+        return levels.upgrade(request, refreshMembers(timeout));
     }
 
     @Override
     public ClusterBalance.Reply balance(ClusterBalance.Request request, Duration timeout) {
-        return balance.balance(request, awaitMembers(timeout));
+        return balance.balance(request, refreshMembers(timeout));
     }
 
     @Override
     public ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout) {
-        return recovery.recover(request, awaitMembers(timeout));
+        return recovery.recover(request, refreshMembers(timeout));
     }
 
     @Override
@@ -157,13 +158,12 @@ public final class RaftAdmin implements ClusterAdmin {
     }
 
     /**
-     * Keeps a node that has just started from deciding as if the others were unreachable. Returns what is left of the
-     * timeout, which is at least half.
+     * Refreshes the status of the members, which the request is checked against. Returns the rest of the timeout, at
+     * least half of it.
      */
-    private Duration awaitMembers(Duration timeout) {
+    private Duration refreshMembers(Duration timeout) {
         long startNanos = System.nanoTime();
-        var _ = signals.await(
-                () -> Optional.of(monitor).filter(MemberMonitor::hasHeardEnough), startNanos + timeout.toNanos() / 2);
+        monitor.refresh(Duration.ofNanos(Math.min(REFRESH_NANOS_MAX, timeout.toNanos() / 2)));
         return timeout.minusNanos(System.nanoTime() - startNanos);
     }
 }

@@ -1,5 +1,9 @@
 package io.takhin.daemon.cluster.membership;
 
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.propose.Peers;
@@ -56,17 +60,36 @@ public final class MemberMonitor {
             var before = pending.get(id);
             if (id != group.nodeId() && (before == null || now - before > ALIVE_NANOS)) {
                 pending.put(id, now);
-                var _ = peers.ask(group.id(), peer, new ReplicaQuery.Hello()).whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        received(id, answer);
-                    } else if (failure instanceof ConnectException) {
-                        // Its host answers, but no process listens on the port: no need to wait for the timeout.
-                        refused.put(id, System.nanoTime());
-                    }
-                    pending.remove(id);
-                });
+                var _ = record(id, peers.ask(group.id(), peer, new ReplicaQuery.Hello()))
+                        .whenComplete((_, _) -> pending.remove(id));
             }
         }
+    }
+
+    /**
+     * Requests the status of all members and waits for the answers, because a member or this node may have started
+     * since the last poll. Waits at most for {@code timeout}.
+     */
+    public void refresh(Duration timeout) {
+        var answers = group.members().stream()
+                .filter(peer -> !isThisNode(peer.id()))
+                .map(peer -> record(peer.id(), peers.askLater(group.id(), peer, new ReplicaQuery.Hello(), Duration.ZERO)))
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(answers)
+                .exceptionally(_ -> null)
+                .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    private CompletableFuture<?> record(int id, CompletableFuture<byte[]> request) {
+        return request.whenComplete((answer, failure) -> {
+            if (failure == null) {
+                received(id, answer);
+            } else if (failure instanceof ConnectException || failure.getCause() instanceof ConnectException) {
+                // Its host answers, but no process listens on the port: no need to wait for the timeout.
+                refused.put(id, System.nanoTime());
+            }
+        });
     }
 
     /**
@@ -117,12 +140,6 @@ public final class MemberMonitor {
     public boolean alive(int nodeId) {
         return isThisNode(nodeId)
                 || (hasAnswered(nodeId) && silentMs(nodeId) < ALIVE_NANOS / 1_000_000 && !isPortClosed(nodeId));
-    }
-
-    /** False just after this node's start, while members whose status it lacks may well be reachable. */
-    public boolean hasHeardEnough() {
-        return System.nanoTime() - startNanos > ALIVE_NANOS
-                || group.members().stream().allMatch(member -> isThisNode(member.id()) || answers(member.id()));
     }
 
     private boolean answers(int nodeId) {
