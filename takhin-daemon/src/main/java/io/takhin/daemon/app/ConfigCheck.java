@@ -49,7 +49,7 @@ public final class ConfigCheck {
         collect(problems, () -> new NodeBackup(configuration.backup()).close());
         collect(problems, () -> CoordinatorOptions.check(configuration.groups()));
         collect(problems, () -> LogOptions.rules(configuration));
-        collect(problems, () -> RaftOpening.check(configuration));
+        collect(problems, () -> RaftNodeConfig.check(configuration));
         collect(problems, () -> checkAddresses(configuration));
         if (!problems.isEmpty()) {
             var messages = problems.stream().map(AdminError::message).distinct().toList();
@@ -74,7 +74,7 @@ public final class ConfigCheck {
                 .forEach(
                         (name, listener) -> listeners.put(ListenerConfig.section(name) + ".listen", listener.listen()));
         listeners.put("admin.listen", configuration.admin().listen());
-        if (RaftOpening.isConfigured(configuration)) {
+        if (RaftNodeConfig.isConfigured(configuration)) {
             listeners.put("raft.listen", configuration.raft().listen());
         }
         NodeChecks.address(configuration.probes()).ifPresent(address -> listeners.put("probes.listen", address));

@@ -66,7 +66,7 @@ final class Daemon implements AutoCloseable {
         this.configuration = configuration;
         this.version = version;
         this.directory = directory;
-        this.withConsensus = RaftOpening.isWanted(configuration, directory.path());
+        this.withConsensus = RaftNodeConfig.isWanted(configuration, directory.path());
         this.faults = new NodeFaults(
                 directory.path(), configuration.storage().freeSpaceReserve().bytes());
         this.adminAddress = configuration.admin().listen();
@@ -260,7 +260,7 @@ final class Daemon implements AutoCloseable {
             return true;
         }
         backend.state("the node is waiting to be added to a cluster: run takhin add-voter "
-                + configuration.node().id() + " " + consensus.waitsAt() + " against a member");
+                + configuration.node().id() + " " + new RaftNodeConfig(configuration).waitsAt() + " against a member");
         return consensus.await(directory.path(), closing, backend::state);
     }
 

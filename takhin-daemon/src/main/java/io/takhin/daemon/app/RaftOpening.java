@@ -48,9 +48,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftOpening implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RaftOpening.class);
-
     private final Configuration configuration;
+    private final RaftNodeConfig settings;
     private final KafkaTopicConfigRules rules;
     private final NodeFaults faults;
     private final MemoryBudget memory;
@@ -73,6 +72,7 @@ final class RaftOpening implements AutoCloseable {
             String version,
             NodeCertificates certificates) {
         this.configuration = configuration;
+        this.settings = new RaftNodeConfig(configuration);
         this.rules = rules;
         this.faults = faults;
         this.memory = memory;
@@ -81,45 +81,6 @@ final class RaftOpening implements AutoCloseable {
         this.retention = retention;
         this.version = version;
         this.certificates = certificates;
-    }
-
-    /** Whether the node belongs to a cluster: according to the configuration, or to its directory. */
-    static boolean isWanted(Configuration configuration, Path data) throws IOException {
-        return NodeIdentity.of(data).isPresent()
-                || (isConfigured(configuration) && !isToConvert(configuration.raft(), data));
-    }
-
-    /**
-     * Whether the directory is that of a node without consensus, which must be converted first. Packages configure a
-     * single initial voter; it applies to new directories only, so that upgrading a package changes nothing.
-     */
-    private static boolean isToConvert(RaftConfig raft, Path data) {
-        boolean stays = !raft.enabled() && raft.initialVoters().size() == 1 && DirectOpening.hasMetadata(data);
-        if (stays) {
-            LOG.atWarn()
-                    .addKeyValue("directory", data)
-                    .log("The node runs without consensus because its data directory has no Raft logs; to add voters,"
-                            + " stop it and run takhin init --convert");
-        }
-        return stays;
-    }
-
-    /** Whether the configuration is for a node of a cluster. */
-    static boolean isConfigured(Configuration configuration) {
-        return configuration.raft().enabled()
-                || !configuration.raft().initialVoters().isEmpty();
-    }
-
-    /** Checks the settings for a new data directory; throws with USAGE if they are invalid. */
-    static void check(Configuration configuration) {
-        if (isConfigured(configuration)) {
-            int id = configuration.node().id();
-            var voters = RaftAddresses.voters(configuration.raft().initialVoters());
-            if (!voters.isEmpty() && configuration.security().clusterKeyFile().isEmpty()) {
-                RaftAddresses.checkNamed(id, voters);
-            }
-            var _ = RaftAddresses.advertised(configuration.raft(), id, voters, false);
-        }
     }
 
     /**
@@ -170,72 +131,6 @@ final class RaftOpening implements AutoCloseable {
         return port;
     }
 
-    private RaftOptions options(Path data) throws IOException {
-        var raft = configuration.raft();
-        int id = configuration.node().id();
-        var identity = NodeIdentity.of(data);
-        // The voters stored in the directory take precedence over the configuration.
-        var voters = identity.map(known -> RaftAddresses.voters(known.initialVoters()))
-                .orElseGet(this::votersWithThisNode);
-        if (identity.isEmpty()) {
-            refuseRecordsOfOneNode(data);
-            if (!voters.isEmpty()) {
-                RaftAddresses.checkNamed(id, voters);
-            }
-        } else if (!identity.get().belongsTo(id, configuration.node().clusterId())) {
-            throw TakhinException.of(
-                    ErrorCode.CONFLICT,
-                    data + " belongs to " + identity.get().describe() + ", not to node " + id + " of cluster "
-                            + configuration.node().clusterId());
-        }
-        return new RaftOptions(
-                id,
-                raft.listen().toString(),
-                RaftAddresses.advertised(raft, id, voters.isEmpty() ? voters() : voters, identity.isPresent()),
-                identity.map(NodeIdentity::clusterId).orElseGet(() -> clusterId(voters)),
-                identity.map(NodeIdentity::dataGroups)
-                        .orElseGet(() -> DataGroups.of(
-                                raft, voters.size(), Runtime.getRuntime().availableProcessors())),
-                voters,
-                data,
-                configuration.topics().replicationFactor(),
-                configuration.topics().partitions(),
-                tuning(),
-                certificates);
-    }
-
-    /**
-     * Without consensus, topics are stored in another format; they would be ignored, and the directory would contain
-     * both.
-     */
-    private static void refuseRecordsOfOneNode(Path data) {
-        if (DirectOpening.hasMetadata(data)) {
-            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
-                    .withHint(
-                            "convert it with: takhin init --convert; or start it without --raft and" + " raft.enabled");
-        }
-    }
-
-    private RaftOptions.Tuning tuning() {
-        var usual = RaftOptions.Tuning.DEFAULT;
-        var storage = configuration.storage();
-        return new RaftOptions.Tuning(
-                usual.electionMin(),
-                usual.electionMax(),
-                usual.checkpointInterval(),
-                usual.checkpointBytes(),
-                atLeastASecond(storage.retentionCheckInterval()),
-                storage.producerIdExpiry(),
-                usual.segmentBytes(),
-                usual.entriesKept(),
-                configuration.raft().replaceAfter(),
-                configuration.raft().copyBytesPerSecond().bytes());
-    }
-
-    private static Duration atLeastASecond(Duration interval) {
-        return interval.compareTo(Duration.ofSeconds(1)) < 0 ? Duration.ofSeconds(1) : interval;
-    }
-
     /**
      * Whether a node must wait before it can vote: its directory is new, and it is not the only initial voter of a new
      * cluster.
@@ -244,24 +139,18 @@ final class RaftOpening implements AutoCloseable {
         RemovedMark.refuse(data);
         var identity = NodeIdentity.of(data);
         return identity.map(known -> known.stage() == NodeIdentity.Stage.ASKING)
-                .orElseGet(() -> !Set.of(configuration.node().id()).equals(voters().keySet()));
+                .orElseGet(() -> !Set.of(configuration.node().id()).equals(settings.voters().keySet()));
     }
 
     /** Obtains the node's first certificate, if configured. Must be called before all other methods. */
     void enrol(Path data) throws IOException {
-        key = new CertificateEnrollment(configuration, certificates).prepare(data, waitsAt());
+        key = new CertificateEnrollment(configuration, certificates).prepare(data, settings.waitsAt());
     }
 
     /** The key of a new cluster; null for others. */
     @Nullable
     ClusterKey clusterKey() {
         return key;
-    }
-
-    /** The Raft address at which members can reach the waiting node. */
-    String waitsAt() {
-        return RaftAddresses.advertised(
-                configuration.raft(), configuration.node().id(), voters(), false);
     }
 
     /**
@@ -297,36 +186,14 @@ final class RaftOpening implements AutoCloseable {
         var enrollment = new CertificateEnrollment(configuration, certificates);
         Thread.ofVirtual()
                 .name("takhin-join")
-                .start(() -> enrollment.joinWithKey(shared, voters().values(), raft, ended));
+                .start(() -> enrollment.joinWithKey(shared, settings.voters().values(), raft, ended));
     }
 
     private NodeStatus joiningStatus() {
         return NodeStatus.joining(self.get(), version, condition.get());
     }
 
-    /** The configured initial voters; empty for another node with the cluster's key, which joins them. */
-    private Map<Integer, String> votersWithThisNode() {
-        var voters = voters();
-        boolean joins = !voters.containsKey(configuration.node().id())
-                && !configuration.security().clusterKeyFile().isEmpty();
-        return joins ? Map.of() : voters;
-    }
-
-    private Map<Integer, String> voters() {
-        return RaftAddresses.voters(configuration.raft().initialVoters());
-    }
-
-    /**
-     * The id in the cluster's key, if there is one. Otherwise the initial voter with the lowest id generates it, and
-     * the others learn it before they can vote.
-     */
-    private String clusterId(Map<Integer, String> voters) {
-        if (key != null) {
-            return key.clusterId();
-        }
-        var configured = configuration.node().clusterId();
-        boolean draws = !voters.isEmpty()
-                && voters.keySet().iterator().next() == configuration.node().id();
-        return configured.isEmpty() && draws ? new IdSource().draw().toString() : configured;
+    private RaftOptions options(Path data) throws IOException {
+        return settings.options(data, key, certificates);
     }
 }

@@ -1,0 +1,194 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.net.NodeTls;
+
+import io.takhin.common.config.Configuration;
+import io.takhin.common.config.RaftConfig;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.BackendStart;
+import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.membership.FirstVoterAdmission;
+import io.takhin.daemon.cluster.membership.JoinListener;
+import io.takhin.daemon.cluster.membership.NodeStatus;
+import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.file.ProcessLimits;
+import io.takhin.daemon.memory.MemoryBudget;
+import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.metadata.ChronicleMetadataStore;
+import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.IdSource;
+import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.RetentionLimit;
+import io.takhin.daemon.security.NodeCertificates;
+import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
+import io.takhin.raft.peer.PeerPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Derives the settings of a cluster node from its configuration and its data directory. */
+record RaftNodeConfig(Configuration configuration) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftNodeConfig.class);
+
+    /** Whether the node belongs to a cluster: according to the configuration, or to its directory. */
+    static boolean isWanted(Configuration configuration, Path data) throws IOException {
+        return NodeIdentity.of(data).isPresent()
+                || (isConfigured(configuration) && !isToConvert(configuration.raft(), data));
+    }
+
+    /**
+     * Whether the directory is that of a node without consensus, which must be converted first. Packages configure a
+     * single initial voter; it applies to new directories only, so that upgrading a package changes nothing.
+     */
+    private static boolean isToConvert(RaftConfig raft, Path data) {
+        boolean stays = !raft.enabled() && raft.initialVoters().size() == 1 && DirectOpening.hasMetadata(data);
+        if (stays) {
+            LOG.atWarn()
+                    .addKeyValue("directory", data)
+                    .log("The node runs without consensus because its data directory has no Raft logs; to add voters,"
+                            + " stop it and run takhin init --convert");
+        }
+        return stays;
+    }
+
+    /** Whether the configuration is for a node of a cluster. */
+    static boolean isConfigured(Configuration configuration) {
+        return configuration.raft().enabled()
+                || !configuration.raft().initialVoters().isEmpty();
+    }
+
+    /** Checks the settings for a new data directory; throws with USAGE if they are invalid. */
+    static void check(Configuration configuration) {
+        if (isConfigured(configuration)) {
+            int id = configuration.node().id();
+            var voters = RaftAddresses.voters(configuration.raft().initialVoters());
+            if (!voters.isEmpty() && configuration.security().clusterKeyFile().isEmpty()) {
+                RaftAddresses.checkNamed(id, voters);
+            }
+            var _ = RaftAddresses.advertised(configuration.raft(), id, voters, false);
+        }
+    }
+
+    /**
+     * The options of the node with this directory.
+     *
+     * @param key the key of a new cluster, null for others
+     */
+    RaftOptions options(Path data, @Nullable ClusterKey key, NodeTls tls) throws IOException {
+        var raft = configuration.raft();
+        int id = configuration.node().id();
+        var identity = NodeIdentity.of(data);
+        // The voters stored in the directory take precedence over the configuration.
+        var voters = identity.map(known -> RaftAddresses.voters(known.initialVoters()))
+                .orElseGet(this::votersWithThisNode);
+        if (identity.isEmpty()) {
+            refuseRecordsOfOneNode(data);
+            if (!voters.isEmpty()) {
+                RaftAddresses.checkNamed(id, voters);
+            }
+        } else if (!identity.get().belongsTo(id, configuration.node().clusterId())) {
+            throw TakhinException.of(
+                    ErrorCode.CONFLICT,
+                    data + " belongs to " + identity.get().describe() + ", not to node " + id + " of cluster "
+                            + configuration.node().clusterId());
+        }
+        return new RaftOptions(
+                id,
+                raft.listen().toString(),
+                RaftAddresses.advertised(raft, id, voters.isEmpty() ? voters() : voters, identity.isPresent()),
+                identity.map(NodeIdentity::clusterId).orElseGet(() -> clusterId(voters, key)),
+                identity.map(NodeIdentity::dataGroups)
+                        .orElseGet(() -> DataGroups.of(
+                                raft, voters.size(), Runtime.getRuntime().availableProcessors())),
+                voters,
+                data,
+                configuration.topics().replicationFactor(),
+                configuration.topics().partitions(),
+                tuning(),
+                tls);
+    }
+
+    /**
+     * Without consensus, topics are stored in another format; they would be ignored, and the directory would contain
+     * both.
+     */
+    private static void refuseRecordsOfOneNode(Path data) {
+        if (DirectOpening.hasMetadata(data)) {
+            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
+                    .withHint(
+                            "convert it with: takhin init --convert; or start it without --raft and raft.enabled");
+        }
+    }
+
+    private RaftOptions.Tuning tuning() {
+        var usual = RaftOptions.Tuning.DEFAULT;
+        var storage = configuration.storage();
+        return new RaftOptions.Tuning(
+                usual.electionMin(),
+                usual.electionMax(),
+                usual.checkpointInterval(),
+                usual.checkpointBytes(),
+                atLeastASecond(storage.retentionCheckInterval()),
+                storage.producerIdExpiry(),
+                usual.segmentBytes(),
+                usual.entriesKept(),
+                configuration.raft().replaceAfter(),
+                configuration.raft().copyBytesPerSecond().bytes());
+    }
+
+    private static Duration atLeastASecond(Duration interval) {
+        return interval.compareTo(Duration.ofSeconds(1)) < 0 ? Duration.ofSeconds(1) : interval;
+    }
+
+    /** The Raft address at which members can reach the waiting node. */
+    String waitsAt() {
+        return RaftAddresses.advertised(
+                configuration.raft(), configuration.node().id(), voters(), false);
+    }
+
+    /** The configured initial voters; empty for another node with the cluster's key, which joins them. */
+    private Map<Integer, String> votersWithThisNode() {
+        var voters = voters();
+        boolean joins = !voters.containsKey(configuration.node().id())
+                && !configuration.security().clusterKeyFile().isEmpty();
+        return joins ? Map.of() : voters;
+    }
+
+    /** The Raft addresses of the configured initial voters, by id. */
+    Map<Integer, String> voters() {
+        return RaftAddresses.voters(configuration.raft().initialVoters());
+    }
+
+    /**
+     * The id in the cluster's key, if there is one. Otherwise the initial voter with the lowest id generates it, and
+     * the others learn it before they can vote.
+     */
+    private String clusterId(Map<Integer, String> voters, @Nullable ClusterKey key) {
+        if (key != null) {
+            return key.clusterId();
+        }
+        var configured = configuration.node().clusterId();
+        boolean draws = !voters.isEmpty()
+                && voters.keySet().iterator().next() == configuration.node().id();
+        return configured.isEmpty() && draws ? new IdSource().draw().toString() : configured;
+    }
+}
