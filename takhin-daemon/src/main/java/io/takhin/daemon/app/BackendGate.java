@@ -122,9 +122,9 @@ final class BackendGate implements ClusterState, Supplier<Backend> {
     }
 
     @Override
-    public List<RaftGroup> groups() {
+    public List<RaftGroup> raftGroups() {
         var backend = opened;
-        return backend == null ? List.of() : backend.groups();
+        return backend == null ? List.of() : backend.raftGroups();
     }
 
     @Override

@@ -117,7 +117,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     }
 
     private String raft() {
-        var groups = state.groups();
+        var groups = state.raftGroups();
         if (groups.isEmpty()) {
             return "no consensus: this node has no Raft groups\n";
         }

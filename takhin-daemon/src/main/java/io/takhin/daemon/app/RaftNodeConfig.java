@@ -1,45 +1,17 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.net.NodeTls;
-
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.RaftConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.daemon.cluster.BackendStart;
+import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.RaftOptions;
-import io.takhin.daemon.cluster.RaftPorts;
-import io.takhin.daemon.cluster.membership.FirstVoterAdmission;
-import io.takhin.daemon.cluster.membership.JoinListener;
-import io.takhin.daemon.cluster.membership.NodeStatus;
-import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
-import io.takhin.daemon.file.FreeSpace;
-import io.takhin.daemon.file.FreeSpaceGuard;
-import io.takhin.daemon.file.ProcessLimits;
-import io.takhin.daemon.memory.MemoryBudget;
-import io.takhin.daemon.memory.MemoryShare;
-import io.takhin.daemon.metadata.ChronicleMetadataStore;
-import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.IdSource;
-import io.takhin.daemon.port.NodeCondition;
-import io.takhin.daemon.port.log.LogStore;
-import io.takhin.daemon.port.log.RetentionLimit;
-import io.takhin.daemon.security.NodeCertificates;
-import io.takhin.daemon.storage.KafkaReplicaStore;
-import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
-import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,8 +106,7 @@ record RaftNodeConfig(Configuration configuration) {
     private static void refuseRecordsOfOneNode(Path data) {
         if (DirectOpening.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
-                    .withHint(
-                            "convert it with: takhin init --convert; or start it without --raft and raft.enabled");
+                    .withHint("convert it with: takhin init --convert; or start it without --raft and raft.enabled");
         }
     }
 

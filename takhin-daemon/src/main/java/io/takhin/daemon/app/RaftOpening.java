@@ -1,8 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.common.config.RaftConfig;
-import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.BackendStart;
 import io.takhin.daemon.cluster.RaftOptions;
@@ -20,7 +18,6 @@ import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
-import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.RetentionLimit;
@@ -31,16 +28,12 @@ import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the backend of a cluster node from the configuration. Until then it owns the port for other nodes, which
@@ -139,7 +132,8 @@ final class RaftOpening implements AutoCloseable {
         RemovedMark.refuse(data);
         var identity = NodeIdentity.of(data);
         return identity.map(known -> known.stage() == NodeIdentity.Stage.ASKING)
-                .orElseGet(() -> !Set.of(configuration.node().id()).equals(settings.voters().keySet()));
+                .orElseGet(() -> !Set.of(configuration.node().id())
+                        .equals(settings.voters().keySet()));
     }
 
     /** Obtains the node's first certificate, if configured. Must be called before all other methods. */

@@ -63,8 +63,10 @@ final class MetadataBackup {
             stored = null;
             return;
         }
-        long highest =
-                context.log().groups().stream().mapToLong(RaftGroup::term).max().orElse(0);
+        long highest = context.log().raftGroups().stream()
+                .mapToLong(RaftGroup::term)
+                .max()
+                .orElse(0);
         if (stored == null || highest != term) {
             changed(context.log().metadata());
         }

@@ -188,7 +188,7 @@ public final class RaftBackend implements Backend {
         return member;
     }
 
-    RaftGroups raftGroups() {
+    RaftGroups localRaftGroups() {
         return groups;
     }
 
@@ -335,7 +335,7 @@ public final class RaftBackend implements Backend {
     }
 
     @Override
-    public List<RaftGroup> groups() {
+    public List<RaftGroup> raftGroups() {
         return closed.get() ? List.of() : new RaftGroupMetrics(groups).all();
     }
 

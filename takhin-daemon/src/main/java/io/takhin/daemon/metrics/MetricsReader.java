@@ -147,7 +147,7 @@ public final class MetricsReader implements AutoCloseable {
                 meters.commit(),
                 shown.stream().sorted(Comparator.comparing(TopicMetrics::name)).toList(),
                 image.topics().size() - shown.size(),
-                state.groups(),
+                state.raftGroups(),
                 disk(image),
                 ProcessReading.now(sources.limits.get()),
                 sources.memory.usage().stream()

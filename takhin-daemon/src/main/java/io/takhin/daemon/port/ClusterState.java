@@ -42,7 +42,7 @@ public interface ClusterState {
     }
 
     /** The Raft groups that this node is a member of, as known to it; empty without consensus. Does not block. */
-    default List<RaftGroup> groups() {
+    default List<RaftGroup> raftGroups() {
         return List.of();
     }
 

@@ -76,7 +76,7 @@ class FeatureLevelIT {
             cluster.startNode(1);
             cluster.startNode(2);
             cluster.awaitReady();
-            int leader = cluster.node(1).raftGroups().metadata().leads() ? 1 : 2;
+            int leader = cluster.node(1).localRaftGroups().metadata().leads() ? 1 : 2;
             assertEquals(FeatureLevel.FIRST, cluster.node(leader).metadata().featureLevel());
 
             // When
@@ -95,7 +95,7 @@ class FeatureLevelIT {
                 TIMEOUT,
                 () -> cluster.nodes().values().stream()
                         .allMatch(node -> node.metadata().featureLevel() == FeatureLevel.NEWEST
-                                && node.raftGroups().data().stream()
+                                && node.localRaftGroups().data().stream()
                                         .allMatch(group ->
                                                 group.machine().image().featureLevel() == FeatureLevel.NEWEST)));
     }
@@ -108,7 +108,7 @@ class FeatureLevelIT {
             var faults = cluster.faults().unsupported();
 
             // When: no node of this release would propose it
-            var _ = cluster.node(1).raftGroups().metadata().submit(newer);
+            var _ = cluster.node(1).localRaftGroups().metadata().submit(newer);
 
             // Then
             RaftFixture.await("the node says so", TIMEOUT, () -> faults.size() == 1);

@@ -41,7 +41,7 @@ class HalfDoneChangeIT {
             // When
             var change = new MembershipChange("one", "add-voter 4", List.of(after), 0, before, before, false, 0);
             var start = MetadataGroup.toBytes(new MetadataCommand.StartChange(change, ""));
-            Records.done(cluster.node(1).raftGroups().metadata().client().command(start, RaftCluster.PATIENCE));
+            Records.done(cluster.node(1).localRaftGroups().metadata().client().command(start, RaftCluster.PATIENCE));
 
             // Then
             RaftFixture.await(
@@ -62,7 +62,7 @@ class HalfDoneChangeIT {
     }
 
     private static RaftGroupMember<?> metadata(RaftCluster cluster) {
-        return cluster.node(1).raftGroups().metadata();
+        return cluster.node(1).localRaftGroups().metadata();
     }
 
     private static RaftMember leader(RaftCluster cluster) {
@@ -81,7 +81,7 @@ class HalfDoneChangeIT {
     /** The number of followers of each group's leader. */
     private static List<Integer> followers(RaftCluster cluster) {
         return cluster.nodes().values().stream()
-                .flatMap(node -> node.groups().stream())
+                .flatMap(node -> node.raftGroups().stream())
                 .filter(group -> group.role().equals("leader"))
                 .map(group -> group.followers().size())
                 .toList();

@@ -105,7 +105,7 @@ class HostileEntriesIT {
                 new ReplicaAssignment(List.of(List.of(1, 2, 3))));
         var item = new AppendEntry.Item(compacted, AppendOrigin.CLIENT, hugeWhenDecompressed());
         Function<RaftBackend, RaftGroupMember<?>> metadata =
-                node -> node.raftGroups().metadata();
+                node -> node.localRaftGroups().metadata();
         var attacks = new LinkedHashMap<String, Attack>();
         attacks.put(
                 "a config that Kafka accepts but can't open",
@@ -122,7 +122,7 @@ class HostileEntriesIT {
         attacks.put(
                 "a record that fills the heap",
                 new Attack(
-                        node -> node.raftGroups().data(0).orElseThrow(),
+                        node -> node.localRaftGroups().data(0).orElseThrow(),
                         new AppendEntry(5, List.of(item)).toBytes(FeatureLevel.NEWEST),
                         Reason.RECORD_TOO_LARGE));
         return attacks;

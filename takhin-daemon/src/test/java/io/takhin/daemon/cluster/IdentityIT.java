@@ -97,10 +97,10 @@ class IdentityIT {
 
     private static boolean hasAddress(RaftBackend node, int id, String address) {
         // Another node must lead the metadata group, as this one can't know how others reach it.
-        if (cluster.node(id).raftGroups().metadata().leads()) {
+        if (cluster.node(id).localRaftGroups().metadata().leads()) {
             cluster.node(id).member().leave();
         }
-        return node.raftGroups()
+        return node.localRaftGroups()
                 .all()
                 .allMatch(group -> group.membership()
                         .member(id)
@@ -204,7 +204,7 @@ class IdentityIT {
         return cluster.node(to)
                 .registry()
                 .committedOf(3)
-                .equals(cluster.node(3).raftGroups().committed());
+                .equals(cluster.node(3).localRaftGroups().committed());
     }
 
     private static void append() {

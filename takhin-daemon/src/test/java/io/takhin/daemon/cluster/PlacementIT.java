@@ -261,7 +261,10 @@ class PlacementIT {
                     TIMEOUT,
                     () -> topic.partitions()
                                     .allMatch(id -> replicas(cluster, id).size() == 3)
-                            && cluster.node(5).raftGroups().data(lost.group()).isEmpty());
+                            && cluster.node(5)
+                                    .localRaftGroups()
+                                    .data(lost.group())
+                                    .isEmpty());
         }
     }
 
@@ -349,7 +352,7 @@ class PlacementIT {
     /** The recovery of a node, with other connections to its peers. */
     private static DataGroupRecovery recovery(RaftBackend node, Peers peers) {
         var member = node.member();
-        var groups = node.raftGroups();
+        var groups = node.localRaftGroups();
         var metadata = new MetadataClient(groups.metadata());
         var ids = new RaftGroupIds(node.metadata().clusterId(), List.of(), 0);
         var driver = new PlacementDriver(

@@ -93,7 +93,7 @@ class RemovedNodeIT {
     /** Why a member refuses a question, empty if it answers. */
     private static String failure(RaftCluster cluster, Peers from, RaftMember member, ReplicaQuery question) {
         try {
-            from.ask(cluster.node(1).raftGroups().metadata().id(), member, question)
+            from.ask(cluster.node(1).localRaftGroups().metadata().id(), member, question)
                     .get();
             return "";
         } catch (ExecutionException e) {

@@ -3,7 +3,6 @@ package io.takhin.daemon.cluster.admin;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -24,11 +23,7 @@ public final class ClusterFormatter {
     private final FeatureLevels levels;
     private final MetadataCommand command;
 
-    ClusterFormatter(
-            RaftOptions options,
-            RaftGroups groups,
-            MetadataClient metadata,
-            FeatureLevels levels) {
+    ClusterFormatter(RaftOptions options, RaftGroups groups, MetadataClient metadata, FeatureLevels levels) {
         this.groups = groups;
         this.metadata = metadata;
         this.levels = levels;

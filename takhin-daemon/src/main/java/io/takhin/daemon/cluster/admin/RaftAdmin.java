@@ -16,7 +16,6 @@ import io.takhin.common.admin.member.MembershipReply;
 import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
-import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -36,7 +35,6 @@ import io.takhin.daemon.port.ClusterAdmin;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Passes each request of an operator to the class for its subject. */
 public final class RaftAdmin implements ClusterAdmin {

@@ -1,19 +1,18 @@
 package io.takhin.daemon.cluster.membership;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -73,7 +72,8 @@ public final class MemberMonitor {
     public void refresh(Duration timeout) {
         var answers = group.members().stream()
                 .filter(peer -> !isThisNode(peer.id()))
-                .map(peer -> record(peer.id(), peers.askLater(group.id(), peer, new ReplicaQuery.Hello(), Duration.ZERO)))
+                .map(peer ->
+                        record(peer.id(), peers.askLater(group.id(), peer, new ReplicaQuery.Hello(), Duration.ZERO)))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers)
                 .exceptionally(_ -> null)

@@ -66,7 +66,7 @@ public record DescribeQuorumHandler(ClusterState backend, NodeRequests nodes) {
 
     private AbstractResponse describe(DescribeQuorumRequest request) {
         var cluster = backend.cluster();
-        var group = backend.groups().stream()
+        var group = backend.raftGroups().stream()
                 .filter(each -> each.name().equals(METADATA_GROUP))
                 .findFirst();
         var ends = ends(cluster.nodeId(), group);

@@ -1,0 +1,36 @@
+package io.takhin.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** One word for one thing. This module has the production code of all others on its class path. */
+class ProgramNamesTest {
+
+    private static final Pattern UNQUALIFIED = Pattern.compile("(?<!Raft|Data|Metadata|Consumer|Share)Group(?!Commit)");
+
+    @Test
+    void theNameOfAClassSaysWhichKindOfGroupItMeans() {
+        // Given
+        var program = new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("io.takhin");
+
+        // When
+        var unqualified = program.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .map(JavaClass::getSimpleName)
+                .filter(name -> UNQUALIFIED.matcher(name).find())
+                .collect(Collectors.toCollection(TreeSet::new));
+
+        // Then: these are named after the command "recover group"
+        assertEquals(Set.of("ClusterRecoverGroup", "RecoverGroupCommand"), unqualified);
+    }
+}
