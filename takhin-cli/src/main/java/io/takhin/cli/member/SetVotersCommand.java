@@ -67,6 +67,10 @@ public record SetVotersCommand(Clients clients) implements Command {
             }
         }
         var request = new MembersSetVoters.Request(invocation.get(IDS), dryRun);
-        invocation.print(ChangeView.VIEW, Progress.call(clients, invocation, AdminMethods.MEMBERS_SET_VOTERS, request));
+        var condition =
+                ": new nodes must answer, and replicas must have left the nodes that are removed; see: takhin members";
+        invocation.print(
+                ChangeView.VIEW,
+                Progress.call(clients, invocation, AdminMethods.MEMBERS_SET_VOTERS, request, condition));
     }
 }

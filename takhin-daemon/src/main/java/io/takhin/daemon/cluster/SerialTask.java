@@ -16,6 +16,8 @@ final class SerialTask {
     private final Executor background;
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean changed;
+    /** The failure of the previous run, empty for none. Only runs access it. */
+    private String failure = "";
 
     SerialTask(String what, Runnable task, Executor background) {
         this.what = what;
@@ -46,9 +48,13 @@ final class SerialTask {
         changed = false;
         try {
             task.run();
+            failure = "";
         } catch (RuntimeException e) {
-            // The next run tries again.
-            LOG.atError().addKeyValue("task", what).setCause(e).log("A maintenance task failed");
+            // The next run tries again, which may be many times a second.
+            if (!e.toString().equals(failure)) {
+                failure = e.toString();
+                LOG.atError().addKeyValue("task", what).setCause(e).log("A maintenance task failed");
+            }
         } finally {
             started.set(false);
         }
