@@ -45,8 +45,11 @@ public final class FeatureLevel {
     /** The first level at which data groups can have replicas on some of the nodes. */
     public static final int PLACEMENT = 5;
 
-    /** The newest level that this release supports; it supports all earlier ones. */
-    public static final int NEWEST = 5;
+    /** The oldest level that this release supports. */
+    public static final int OLDEST = 5;
+
+    /** The newest level that this release supports. */
+    public static final int NEWEST = 6;
 
     private FeatureLevel() {}
 

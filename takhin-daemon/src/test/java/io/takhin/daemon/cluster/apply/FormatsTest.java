@@ -35,7 +35,7 @@ class FormatsTest {
     private static final Path GOLDEN = Path.of("src/test/resources/formats");
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void entriesAndCheckpointsKeepTheirBytes(int level) throws IOException {
         // Given
         var file = GOLDEN.resolve("level-" + level + ".txt");
