@@ -8,7 +8,7 @@
 # What may follow a path of words: groups and commands.
 _takhin_words() {
   case $1 in
-    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug members add-voter add-listener promote remove-server set-voters leader server user acl quota security login token serve init backup snapshot recover context config repl batch help completion schema version' ;;
+    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug members add-voter add-learner promote remove-server set-voters leader server user acl quota security login token serve init backup snapshot recover context config repl batch help completion schema version' ;;
     'format') REPLY='check' ;;
     'topic') REPLY='create list describe alter add-partitions trim delete' ;;
     'group') REPLY='list describe lag seek delete' ;;
@@ -65,8 +65,8 @@ _takhin_options() {
     'members') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'members list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'members prune') REPLY='--dead-for --min-voters --apply --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'add-voter') REPLY='--keep-listener --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'add-listener') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'add-voter') REPLY='--keep-learner --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'add-learner') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'promote') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'remove-server') REPLY='--unsafe-allow-quorum-loss --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'set-voters') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;

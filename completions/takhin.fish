@@ -24,8 +24,8 @@ function __takhin_words
                 'debug' 'collect diagnostics' \
                 'members' 'list members with role and lag' \
                 'add-voter' 'add a voter, once it has caught up' \
-                'add-listener' 'add a non-voting member (listener)' \
-                'promote' 'make a listener a voter' \
+                'add-learner' 'add a non-voting member (learner)' \
+                'promote' 'make a learner a voter' \
                 'remove-server' 'remove a node from the cluster' \
                 'set-voters' 'change the set of voters' \
                 'leader' 'print the id of the metadata leader' \
@@ -39,7 +39,7 @@ function __takhin_words
                 'serve' 'run the daemon' \
                 'init' 'prepare the data directory of a new cluster\'s first node' \
                 'backup' 'list, verify and restore continuous backups' \
-                'snapshot' 'checkpoint nodes; save, verify and restore backups' \
+                'snapshot' 'take Raft snapshots; save, verify and restore backups' \
                 'recover' 'recover after a permanent loss of the quorum' \
                 'context' 'name clusters and switch between them' \
                 'config' 'show, check and document settings' \
@@ -131,7 +131,7 @@ function __takhin_words
                 'restore' 'create a new cluster from a continuous backup'
         case 'snapshot'
             printf '%s\t%s\n' \
-                'create' 'write a checkpoint on the nodes now' \
+                'create' 'write a snapshot on the nodes now' \
                 'save' 'save all topics and records to a backup file' \
                 'inspect' 'list the contents of a snapshot file' \
                 'verify' 'verify every checksum of a snapshot file' \
@@ -604,7 +604,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'add-voter'
             printf '%s\t%s\n' \
-                '--keep-listener' 'at the deadline keep it as a listener instead of rolling back' \
+                '--keep-learner' 'at the deadline keep it as a learner instead of rolling back' \
                 '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -616,7 +616,7 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-cluster' 'allow changes in this protected context' \
                 '--help' 'print this help'
-        case 'add-listener'
+        case 'add-learner'
             printf '%s\t%s\n' \
                 '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \

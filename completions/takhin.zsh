@@ -25,8 +25,8 @@ _takhin_words() {
         'debug:collect diagnostics'
         'members:list members with role and lag'
         'add-voter:add a voter, once it has caught up'
-        'add-listener:add a non-voting member (listener)'
-        'promote:make a listener a voter'
+        'add-learner:add a non-voting member (learner)'
+        'promote:make a learner a voter'
         'remove-server:remove a node from the cluster'
         'set-voters:change the set of voters'
         'leader:print the id of the metadata leader'
@@ -40,7 +40,7 @@ _takhin_words() {
         'serve:run the daemon'
         'init:prepare the data directory of a new cluster'\''s first node'
         'backup:list, verify and restore continuous backups'
-        'snapshot:checkpoint nodes; save, verify and restore backups'
+        'snapshot:take Raft snapshots; save, verify and restore backups'
         'recover:recover after a permanent loss of the quorum'
         'context:name clusters and switch between them'
         'config:show, check and document settings'
@@ -164,7 +164,7 @@ _takhin_words() {
       ;;
     ('snapshot')
       reply=(
-        'create:write a checkpoint on the nodes now'
+        'create:write a snapshot on the nodes now'
         'save:save all topics and records to a backup file'
         'inspect:list the contents of a snapshot file'
         'verify:verify every checksum of a snapshot file'
@@ -706,7 +706,7 @@ _takhin_options() {
       ;;
     ('add-voter')
       reply=(
-        '--keep-listener:at the deadline keep it as a listener instead of rolling back'
+        '--keep-learner:at the deadline keep it as a learner instead of rolling back'
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -720,7 +720,7 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
-    ('add-listener')
+    ('add-learner')
       reply=(
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'

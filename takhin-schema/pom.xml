@@ -9,7 +9,7 @@
   </parent>
   <artifactId>takhin-schema</artifactId>
   <name>takhin-schema</name>
-  <description>Decodes values with a schema registry. Loaded on demand: by `takhin consume --decode`, and by a daemon with page.schemaRegistry.</description>
+  <description>Decodes values with a schema registry. Loaded on demand: by `takhin consume --decode`, and by a daemon with ui.schemaRegistry.</description>
 
   <dependencies>
     <dependency>

@@ -65,14 +65,14 @@ groups:
           summary: 'Node {{ $labels.follower }} lags {{ $value }} entries behind in Raft group {{ $labels.group }}.'
           description: 'Check that the node runs, its disk and its network.'
 
-      - alert: TakhinCheckpointOverdue
-        expr: '(time() - takhin_raft_checkpoint_timestamp_seconds) * (delta(takhin_raft_applied_index[10m]) > bool 0) > 3600'
+      - alert: TakhinSnapshotOverdue
+        expr: '(time() - takhin_raft_snapshot_timestamp_seconds) * (delta(takhin_raft_applied_index[10m]) > bool 0) > 3600'
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: 'Raft group {{ $labels.group }} on {{ $labels.instance }} writes no checkpoints: its Raft log grows.'
-          description: 'Search the node''s log for "checkpoint"; offline replicas delay them as well.'
+          summary: 'Raft group {{ $labels.group }} on {{ $labels.instance }} writes no snapshots: its Raft log grows.'
+          description: 'Search the node''s log for "snapshot"; offline replicas delay them as well.'
 
       - alert: TakhinConsumerLags
         expr: 'max by (job, group, topic) (takhin_consumer_lag_seconds) > 600'
@@ -126,7 +126,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its connections.'
-          description: 'Raise connectionsMax of the listener.'
+          description: 'Raise maxConnections of the listener.'
 
       - alert: TakhinMemoryPoolExhausted
         expr: 'increase(takhin_memory_pool_refusals_total[5m]) > 0'

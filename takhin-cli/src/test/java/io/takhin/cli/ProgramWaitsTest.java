@@ -28,7 +28,7 @@ class ProgramWaitsTest {
             "TopCommand",
             "WatchableCommand",
             // The backoff before another attempt to reach a node.
-            "LastingStream",
+            "ResumableStream",
             "TopicWriter",
             "WaitCommand",
             // The delay of a quota, in RecordReadHandler.

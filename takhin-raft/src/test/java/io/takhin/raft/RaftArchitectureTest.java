@@ -32,7 +32,7 @@ class RaftArchitectureTest {
             .resideInAPackage("io.takhin.raft.peer..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.takhin.raft.group..", "io.takhin.raft.apply..", "io.takhin.raft.checkpoint..");
+            .resideInAnyPackage("io.takhin.raft.group..", "io.takhin.raft.apply..", "io.takhin.raft.snapshot..");
 
     @ArchTest
     static final ArchRule neverPolls = noClasses()

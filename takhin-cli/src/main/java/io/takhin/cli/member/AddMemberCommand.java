@@ -16,27 +16,27 @@ import io.takhin.common.admin.member.MembershipReply;
 import java.io.IOException;
 
 /**
- * {@code add-voter} and {@code add-listener}.
+ * {@code add-voter} and {@code add-learner}.
  *
- * @param listener whether it is {@code add-listener}
+ * @param learner whether it is {@code add-learner}
  */
-public record AddMemberCommand(Clients clients, boolean listener) implements Command {
+public record AddMemberCommand(Clients clients, boolean learner) implements Command {
 
     private static final Argument<String> ID = Argument.one("ID", "the node's id", Completes.NOTHING, Values::nodeId);
     private static final Argument<String> ADDRESS =
             Argument.one("ADDR", "its Raft address, HOST:PORT", Completes.NOTHING, Values::endpoint);
-    private static final Option<Boolean> KEEP_LISTENER =
-            Option.flag("--keep-listener", "at the deadline keep it as a listener instead of rolling back");
+    private static final Option<Boolean> KEEP_LEARNER =
+            Option.flag("--keep-learner", "at the deadline keep it as a learner instead of rolling back");
 
     @Override
     public Description description() {
-        var builder = listener
-                ? Description.of("add-listener", "add a non-voting member (listener)")
+        var builder = learner
+                ? Description.of("add-learner", "add a non-voting member (learner)")
                         .details("Returns once the node is a member. \"takhin wait caught-up=ID\" waits until it has"
                                 + " copied the data, and \"takhin promote\" makes it a voter later.")
-                        .example("takhin add-listener 4 db4:7000", "node 4 replicates everything without a vote")
+                        .example("takhin add-learner 4 db4:7000", "node 4 replicates everything without a vote")
                 : Description.of("add-voter", "add a voter, once it has caught up")
-                        .details("Checks the identity and version of the node at the address, adds it as a listener,"
+                        .details("Checks the identity and version of the node at the address, adds it as a learner,"
                                 + " waits until it has caught up, and makes it a voter of the metadata and of"
                                 + " every data group. If it has not caught up by the deadline (--timeout), the"
                                 + " change is rolled back and the exit code is 9. A node that is a voter already"
@@ -45,7 +45,7 @@ public record AddMemberCommand(Clients clients, boolean listener) implements Com
         return builder.details("Start the new node first, with --raft, an empty directory and no"
                         + " --initial-voters: it then waits to be added.")
                 .arguments(ID, ADDRESS)
-                .options(listener ? new Option<?>[] {DryRun.OPTION} : new Option<?>[] {KEEP_LISTENER, DryRun.OPTION})
+                .options(learner ? new Option<?>[] {DryRun.OPTION} : new Option<?>[] {KEEP_LEARNER, DryRun.OPTION})
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .output(MembershipReply.class)
                 .build();
@@ -56,13 +56,13 @@ public record AddMemberCommand(Clients clients, boolean listener) implements Com
         var request = new MembersAdd.Request(
                 invocation.get(ID),
                 invocation.get(ADDRESS),
-                listener,
-                !listener && invocation.get(KEEP_LISTENER),
+                learner,
+                !learner && invocation.get(KEEP_LEARNER),
                 invocation.get(DryRun.OPTION));
         var condition = ": node " + request.id() + " must answer at " + request.address();
         var reply = Progress.call(clients, invocation, AdminMethods.MEMBERS_ADD, request, condition);
         invocation.print(ChangeView.VIEW, reply);
-        if (listener && reply.changed() && !reply.dryRun()) {
+        if (learner && reply.changed() && !reply.dryRun()) {
             invocation.note("node " + request.id() + " is copying the data; to wait until it has caught up: takhin wait"
                     + " caught-up=" + request.id());
         }

@@ -35,7 +35,7 @@ final class ChangeView {
     private static List<Row> rows(Electorate before, Electorate after) {
         return List.of(
                 new Row("voters", ids(before.voters()), ids(after.voters())),
-                new Row("listeners", ids(before.listeners()), ids(after.listeners())),
+                new Row("learners", ids(before.listeners()), ids(after.listeners())),
                 row("live", before.live(), after.live()),
                 row("quorum", before.quorum(), after.quorum()),
                 row("tolerance", before.tolerance(), after.tolerance()));

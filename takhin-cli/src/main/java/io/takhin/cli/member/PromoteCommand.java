@@ -17,14 +17,13 @@ import java.io.IOException;
 /** {@code promote}. */
 public record PromoteCommand(Clients clients) implements Command {
 
-    private static final Argument<String> ID =
-            Argument.one("ID", "the listener's id", Completes.SERVER, Values::nodeId);
+    private static final Argument<String> ID = Argument.one("ID", "the learner's id", Completes.SERVER, Values::nodeId);
 
     @Override
     public Description description() {
-        return Description.of("promote", "make a listener a voter")
-                .details("The listener leaves the cluster briefly and returns as a voter with its data. At"
-                        + " the deadline (--timeout) it becomes a listener again, and the exit code is 9.")
+        return Description.of("promote", "make a learner a voter")
+                .details("The learner leaves the cluster briefly and returns as a voter with its data. At"
+                        + " the deadline (--timeout) it becomes a learner again, and the exit code is 9.")
                 .arguments(ID)
                 .options(DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.NO_LEADER)

@@ -49,7 +49,7 @@ import io.takhin.cli.record.format.FormatCheckCommand;
 import io.takhin.cli.record.produce.ProduceCommand;
 import io.takhin.cli.security.AclListCommand;
 import io.takhin.cli.security.AclPutCommand;
-import io.takhin.cli.security.AuthorityCommand;
+import io.takhin.cli.security.CaCommand;
 import io.takhin.cli.security.JoinTokenCommand;
 import io.takhin.cli.security.LoginCommand;
 import io.takhin.cli.security.SecurityChangeCommand;
@@ -147,7 +147,7 @@ public final class Commands {
             case "members", "members list" -> new MembersListCommand(clients, name);
             case "members prune" -> new MembersPruneCommand(clients);
             case "add-voter" -> new AddMemberCommand(clients, false);
-            case "add-listener" -> new AddMemberCommand(clients, true);
+            case "add-learner" -> new AddMemberCommand(clients, true);
             case "promote" -> new PromoteCommand(clients);
             case "remove-server" -> new RemoveServerCommand(clients);
             case "set-voters" -> new SetVotersCommand(clients);
@@ -167,7 +167,7 @@ public final class Commands {
             case "quota set" -> new QuotaSetCommand(clients);
             case "quota list" -> new QuotaListCommand(clients);
             case "security status" -> new SecurityStatusCommand(clients);
-            case "security ca" -> new AuthorityCommand(clients);
+            case "security ca" -> new CaCommand(clients);
             case "security new-cluster" -> new NewClusterCommand();
             case "security join-token" -> new JoinTokenCommand(clients);
             case "security close" -> new SecurityChangeCommand(clients, true);

@@ -11,7 +11,7 @@ import io.takhin.cli.output.View;
 import io.takhin.cli.terminal.TerminalLease;
 import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.PresentedAuthority;
+import io.takhin.common.admin.client.PresentedCa;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserLogin;
 import io.takhin.common.error.ErrorCode;
@@ -85,8 +85,8 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         var endpoints = Connections.endpoints(invocation.globals());
         var endpoint = endpoints.getFirst();
         var presented = endpoint.isLocal()
-                ? Optional.<PresentedAuthority>empty()
-                : PresentedAuthority.of(endpoint, invocation.globals().timeoutOrDefault());
+                ? Optional.<PresentedCa>empty()
+                : PresentedCa.of(endpoint, invocation.globals().timeoutOrDefault());
         if (presented.isEmpty()) {
             // The password may be sent to any of them.
             for (var each : endpoints) {
@@ -98,7 +98,7 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         return presented.get().pem();
     }
 
-    private static void confirm(Invocation invocation, Endpoint endpoint, PresentedAuthority authority)
+    private static void confirm(Invocation invocation, Endpoint endpoint, PresentedCa authority)
             throws InterruptedException {
         var expected = invocation.get(HASH);
         if (expected.isEmpty()) {

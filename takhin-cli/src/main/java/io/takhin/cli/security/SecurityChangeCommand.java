@@ -13,7 +13,7 @@ import io.takhin.cli.output.Failures;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.security.AnonymousClientList;
-import io.takhin.common.admin.security.AuthorityCreate;
+import io.takhin.common.admin.security.CaCreate;
 import io.takhin.common.admin.security.NodeTlsRequire;
 import io.takhin.common.admin.security.SecurityAuthorize;
 import io.takhin.common.admin.security.SecurityMethods;
@@ -221,7 +221,7 @@ public record SecurityChangeCommand(Clients clients, boolean closes) implements 
     private Change make(Invocation invocation, Step step) {
         return switch (step) {
             case CERTIFICATES ->
-                clients.call(invocation, SecurityMethods.AUTHORITY_CREATE, new AuthorityCreate.Request())
+                clients.call(invocation, SecurityMethods.CA_CREATE, new CaCreate.Request())
                                         .change()
                                 == Change.UNCHANGED
                         ? Change.UNCHANGED

@@ -35,7 +35,7 @@ public final class InitCommand implements Command {
     private static final View<Result> VIEW = View.line(
             Result::clusterId,
             result -> (result.changed() ? result.dryRun() ? "would prepare " : "prepared " : "unchanged: ")
-                    + result.folder() + " for node " + result.nodeId() + " of cluster " + result.clusterId()
+                    + result.directory() + " for node " + result.nodeId() + " of cluster " + result.clusterId()
                     + (result.topics() == 0 ? "" : ", with its topics: " + result.topics()));
 
     @Doc("The result for the directory.")
@@ -45,7 +45,7 @@ public final class InitCommand implements Command {
             @Doc("Whether the directory was not that of a cluster's node before.")
             boolean changed,
 
-            @Doc("The directory.") String folder,
+            @Doc("The directory.") String directory,
             @Doc("The id of its node.") String nodeId,
             @Doc("The id of the node's cluster.") String clusterId,
             @Doc("The number of converted topics.") int topics) {}

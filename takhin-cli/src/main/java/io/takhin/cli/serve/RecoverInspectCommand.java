@@ -36,7 +36,7 @@ public final class RecoverInspectCommand implements Command {
                     "COMMITTED",
                     row -> row.group().committedIndex() < 0 ? "-" : row.group().committedIndex())
             .left("VOTERS", row -> String.join(",", row.group().voters()))
-            .wideLeft("DIRECTORY", row -> row.node().folder());
+            .wideLeft("DIRECTORY", row -> row.node().directory());
 
     private static final View<Result> VIEW = new View<>(
             Result::nodes, result -> result.best() == null ? List.of() : List.of(result.best()), (result, wide) -> {
@@ -68,7 +68,7 @@ public final class RecoverInspectCommand implements Command {
 
     @Doc("A node.")
     public record Node(
-            @Doc("Its data directory.") String folder,
+            @Doc("Its data directory.") String directory,
             @Doc("Its id.") String node,
             @Doc("Its cluster.") String clusterId,
 

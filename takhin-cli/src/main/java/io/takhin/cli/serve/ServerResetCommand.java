@@ -21,15 +21,15 @@ public final class ServerResetCommand implements Command {
             Option.flag("--force", "also if the node was not removed from its cluster");
 
     private static final View<Result> VIEW = View.line(
-            Result::folder,
+            Result::directory,
             result -> (result.changed() ? result.dryRun() ? "would empty " : "emptied " : "unchanged: empty already: ")
-                    + result.folder());
+                    + result.directory());
 
     @Doc("The result for the directory.")
     public record Result(
             @Doc("Whether this was a dry run.") boolean dryRun,
             @Doc("Whether there was anything to delete.") boolean changed,
-            @Doc("The directory.") String folder) {}
+            @Doc("The directory.") String directory) {}
 
     @Override
     public Description description() {

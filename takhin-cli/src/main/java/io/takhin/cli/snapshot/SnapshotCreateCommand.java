@@ -48,8 +48,8 @@ public record SnapshotCreateCommand(Clients clients) implements Command {
 
     @Override
     public Description description() {
-        return Description.of("snapshot create", "write a checkpoint on the nodes now")
-                .details("Every node writes a checkpoint of its state every minute or 256 MB. This command writes one"
+        return Description.of("snapshot create", "write a snapshot on the nodes now")
+                .details("Every node writes a snapshot of its state every minute or 256 MB. This command writes one"
                         + " now and purges the Raft logs up to it, for instance before a restart, which then"
                         + " has nothing to replay. It stays in the node's data directory; \"takhin snapshot save\""
                         + " writes a backup file. The cluster keeps serving. Exits 11 if some nodes failed.")

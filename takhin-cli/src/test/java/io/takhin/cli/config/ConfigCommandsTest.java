@@ -94,8 +94,8 @@ class ConfigCommandsTest {
                 "raft: {enabled: true, initialVoters: ['2@127.0.0.1:7']}|does not include this node",
                 "topics: {configs: {no.such: 1}}|no.such",
                 "topics: {configs: {retention.ms: week}}|retention.ms",
-                "kafka: {requestBytesMax: 64MiB, requestMemory: 4MiB}|kafka.requestMemory",
-                "groups: {sessionTimeoutMin: 1h, sessionTimeoutMax: 1m}|groups.sessionTimeoutMin"
+                "kafka: {maxRequestBytes: 64MiB, requestMemory: 4MiB}|kafka.requestMemory",
+                "groups: {minSessionTimeout: 1h, maxSessionTimeout: 1m}|groups.minSessionTimeout"
             })
     void refusesWhatServeRefuses(String yaml, String problem, @TempDir Path directory) throws IOException {
         // Given

@@ -129,7 +129,7 @@ class MemberCommandsTest {
                 "members",
                 "members prune --min-voters 2",
                 "add-voter 5 db5:7000",
-                "add-listener 5 db5:7000",
+                "add-learner 5 db5:7000",
                 "promote 4",
                 "remove-server 5 --yes",
                 "set-voters 1,2,3,5@db5:7000 --yes",
@@ -158,7 +158,7 @@ class MemberCommandsTest {
         var cli = new CliRun(cluster());
 
         // When
-        var code = cli.run("add-listener", "5", "db5:7000");
+        var code = cli.run("add-learner", "5", "db5:7000");
 
         // Then
         assertEquals(ExitCode.OK, code);
@@ -359,7 +359,7 @@ class MemberCommandsTest {
         var cli = new CliRun(client);
 
         // When
-        cli.run("add-voter", "5", "db5:7000", "--keep-listener", "--dry-run");
+        cli.run("add-voter", "5", "db5:7000", "--keep-learner", "--dry-run");
 
         // Then
         assertEquals(List.of(new MembersAdd.Request("5", "db5:7000", false, true, true)), client.requests());

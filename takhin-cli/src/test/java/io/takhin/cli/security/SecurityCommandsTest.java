@@ -10,7 +10,7 @@ import io.takhin.cli.fake.FakeCluster;
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.AnonymousClientList;
-import io.takhin.common.admin.security.AuthorityCreate;
+import io.takhin.common.admin.security.CaCreate;
 import io.takhin.common.admin.security.SecurityAuthorize;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.SecurityStatus;
@@ -132,7 +132,7 @@ class SecurityCommandsTest {
         var off = new SecurityStatus(Authorization.OFF, List.of(), 0, 0, SecurityStatus.NodeTls.OFF, null, null, null);
         var cluster = new FakeAdminClient()
                 .answer(SecurityMethods.SECURITY_STATUS, off)
-                .answer(SecurityMethods.AUTHORITY_CREATE, new AuthorityCreate.Reply(Change.CREATED, "aa11"))
+                .answer(SecurityMethods.CA_CREATE, new CaCreate.Reply(Change.CREATED, "aa11"))
                 .fail(SecurityMethods.NODE_TLS_REQUIRE, AdminError.of(ErrorCode.REFUSED, "node 3 has no certificate"));
         var cli = new CliRun(cluster);
 

@@ -228,14 +228,10 @@ public final class AdminMethods {
             MembersAdd.Request.class,
             MembershipReply.class,
             CHANGE,
-            "Adds a node as voter or listener once it has caught up; rolls back at the deadline.");
+            "Adds a node as voter or learner once it has caught up; rolls back at the deadline.");
 
     public static final AdminMethod<MembersPromote.Request, MembershipReply> MEMBERS_PROMOTE = new AdminMethod<>(
-            "members.promote",
-            MembersPromote.Request.class,
-            MembershipReply.class,
-            CHANGE,
-            "Makes a listener a voter.");
+            "members.promote", MembersPromote.Request.class, MembershipReply.class, CHANGE, "Makes a learner a voter.");
 
     public static final AdminMethod<MembersRemove.Request, MembershipReply> MEMBERS_REMOVE = new AdminMethod<>(
             "members.remove",
@@ -300,7 +296,7 @@ public final class AdminMethods {
             SnapshotCreate.Request.class,
             SnapshotCreate.Reply.class,
             CHANGE,
-            "Makes nodes write a checkpoint and purge their Raft logs up to it.");
+            "Makes nodes write a snapshot and purge their Raft logs up to it.");
 
     private AdminMethods() {}
 

@@ -34,12 +34,12 @@ public record AdminConfig(
                 + " HTTP status 503")
         @Setting(value = "256", min = "1", max = "100000")
         @Doc("Maximum number of connections. One in eight can't be held by streams.")
-        int connectionsMax,
+        int maxConnections,
 
-        @Limit("as connectionsMax")
+        @Limit("as maxConnections")
         @Setting(value = "200", min = "1", max = "100000")
         @Doc("Maximum number of connections from one IP address.")
-        int connectionsPerAddressMax) {
+        int maxConnectionsPerAddress) {
 
     /** Copies the list. */
     public AdminConfig {

@@ -7,7 +7,6 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +47,13 @@ public record ConfigKey(String section, String name, Type type, Setting setting,
 
     /** Its environment variable. */
     public String variable() {
-        var text = new StringBuilder("TAKHIN_")
-                .append(section.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_'))
-                .append('_');
-        for (int i = 0; i < name.length(); i++) {
-            char c = name.charAt(i);
+        return variable(path());
+    }
+
+    /** The environment variable of the key with this path: {@code node.dataDir} has {@code TAKHIN_NODE_DATA_DIR}. */
+    static String variable(String path) {
+        var text = new StringBuilder("TAKHIN_");
+        for (char c : path.replace('.', '_').replace('-', '_').toCharArray()) {
             if (Character.isUpperCase(c)) {
                 text.append('_');
             }

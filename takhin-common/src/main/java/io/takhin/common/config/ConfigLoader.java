@@ -221,6 +221,9 @@ public final class ConfigLoader {
             var key = byVariable.get(name);
             if (key != null && !key.isMap()) {
                 put(key, value, origin);
+            } else if (RenamedKeys.ofVariable(name).isPresent()) {
+                problems.add(new ConfigProblem(
+                        origin, "", "renamed to " + RenamedKeys.ofVariable(name).orElseThrow()));
             } else if (ofSection(name)) {
                 problems.add(
                         new ConfigProblem(origin, "", "unknown key" + nearest(name, List.copyOf(byVariable.keySet()))));
@@ -254,7 +257,10 @@ public final class ConfigLoader {
     }
 
     private void unknown(Origin origin, String path, List<String> known) {
-        problems.add(new ConfigProblem(origin, path, "unknown key" + nearest(path, known)));
+        var problem = RenamedKeys.ofPath(path)
+                .map(renamed -> "renamed to " + renamed)
+                .orElseGet(() -> "unknown key" + nearest(path, known));
+        problems.add(new ConfigProblem(origin, path, problem));
     }
 
     private static String nearest(String text, List<String> known) {

@@ -9,17 +9,17 @@ public record ConsumerGroupsConfig(
         @Limit("refused with GROUP_MAX_SIZE_REACHED")
         @Setting(value = "100000", min = "1", max = "2147483647")
         @Doc("Maximum number of members of a consumer group; others are refused with GROUP_MAX_SIZE_REACHED.")
-        int sizeMax,
+        int maxSize,
 
         @Setting(value = "6s", min = "1ms", max = "1d")
         @Doc("Minimum session.timeout.ms of members with the classic protocol; shorter ones are"
                 + " refused with INVALID_SESSION_TIMEOUT.")
-        Duration sessionTimeoutMin,
+        Duration minSessionTimeout,
 
         @Limit("refused with INVALID_SESSION_TIMEOUT")
         @Setting(value = "30m", min = "1ms", max = "1d")
         @Doc("Maximum session.timeout.ms of such members; longer ones are refused in the same way.")
-        Duration sessionTimeoutMax,
+        Duration maxSessionTimeout,
 
         @Setting(value = "3s", dev = "0s", min = "0s", max = "5m")
         @Doc("How long a new consumer group with the classic protocol waits for more members before it starts.")
@@ -44,7 +44,7 @@ public record ConsumerGroupsConfig(
         @Setting(value = "4KiB", min = "0B", max = "1MiB")
         @Doc("Maximum size of the metadata of a committed offset; larger ones are refused with"
                 + " OFFSET_METADATA_TOO_LARGE.")
-        DataSize offsetMetadataBytesMax,
+        DataSize maxOffsetMetadataBytes,
 
         @Setting(value = "50", min = "1", max = "1000")
         @Doc("Number of partitions of __consumer_offsets; it can't be changed after the topic is created.")

@@ -62,12 +62,12 @@ public record KafkaConfig(
                 + " one, it is closed")
         @Setting(value = "10000", min = "1", max = "1000000")
         @Doc("Maximum number of connections.")
-        int connectionsMax,
+        int maxConnections,
 
-        @Limit("as connectionsMax")
+        @Limit("as maxConnections")
         @Setting(value = "5000", min = "1", max = "1000000")
         @Doc("Maximum number of connections from one address.")
-        int connectionsPerAddressMax,
+        int maxConnectionsPerAddress,
 
         @Limit("the connection is closed")
         @Setting(value = "10m", min = "1s", max = "1d")
@@ -84,51 +84,51 @@ public record KafkaConfig(
         @Setting(value = "32MiB", min = "4MiB", max = "1GiB")
         @Doc("Maximum size of a produce request; a larger one closes its connection. Record batches are limited by"
                 + " the topic's max.message.bytes; a larger one is refused with MESSAGE_TOO_LARGE.")
-        DataSize requestBytesMax,
+        DataSize maxRequestBytes,
 
         @Limit("the connection is closed")
         @Setting(value = "4MiB", min = "64KiB", max = "1GiB")
-        @Doc("Maximum size of all other requests; a larger one closes its connection. At most requestBytesMax.")
-        DataSize otherRequestBytesMax,
+        @Doc("Maximum size of all other requests; a larger one closes its connection. At most maxRequestBytes.")
+        DataSize maxOtherRequestBytes,
 
         @Limit("the connection is closed")
         @Setting(value = "1000000", min = "1000", max = "100000000")
         @Doc("Maximum number of fields in a request; one with more closes its connection. A partition has up to"
                 + " ten. The limit keeps small requests from expanding into many objects.")
-        int requestFieldsMax,
+        int maxRequestFields,
 
         @Limit("no further request is read until memory is free")
         @Setting(value = "96MiB", min = "4MiB", max = "64GiB")
         @Doc("Memory for all requests together, half of it for those from one address; when it is used up, no"
-                + " request is read until some is free. At least requestBytesMax.")
+                + " request is read until some is free. At least maxRequestBytes.")
         DataSize requestMemory,
 
         @Limit("the connection is not read until some are answered")
         @Setting(value = "64", min = "1", max = "10000")
         @Doc("Maximum number of unanswered requests per connection.")
-        int inFlightMax,
+        int maxInFlight,
 
         @Limit("the response is cut off there")
         @Setting(value = "55MiB", min = "1KiB", max = "1GiB")
         @Doc("Maximum size of a fetch response; a single larger batch is returned nevertheless.")
-        DataSize fetchBytesMax,
+        DataSize maxFetchBytes,
 
         @Limit("consumers fetch without a session")
         @Setting(value = "1000", min = "0", max = "1000000")
         @Doc("Maximum number of fetch sessions, in which consumers send only changes.")
-        int fetchSessionsMax,
+        int maxFetchSessions,
 
         @Limit("clients request the rest")
         @Setting(value = "2000", min = "1", max = "1000000")
         @Doc("Maximum number of partitions in a response to DescribeTopicPartitions; clients request the rest"
                 + " separately.")
-        int describePartitionsMax,
+        int maxDescribePartitions,
 
         @Limit("refused with POLICY_VIOLATION")
         @Setting(value = "10000", min = "1", max = "1000000")
         @Doc("Maximum number of partitions that one request may create; a larger request is refused with"
                 + " POLICY_VIOLATION. A topic can have at most 100000.")
-        int createPartitionsMax) {
+        int maxCreatePartitions) {
 
     /** Copies the collections. */
     public KafkaConfig {

@@ -14,7 +14,7 @@ public record ProbesConfig(
                 + " HTTP status 503")
         @Setting(value = "32", min = "1", max = "10000")
         @Doc("Maximum number of connections.")
-        int connectionsMax,
+        int maxConnections,
 
         @Setting("false")
         @Doc("Whether GET /metrics is served here too, without authentication: the metrics for Prometheus contain names"

@@ -44,7 +44,7 @@ public record StorageConfig(
         @Limit("refused with INVALID_TRANSACTION_TIMEOUT")
         @Setting(value = "15m", min = "1s", max = "7d")
         @Doc("Maximum timeout of a transaction.")
-        Duration transactionTimeoutMax) {
+        Duration maxTransactionTimeout) {
 
     /** When records are synced to disk. */
     public enum Flush {

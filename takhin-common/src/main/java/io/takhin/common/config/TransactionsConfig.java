@@ -4,7 +4,7 @@ import io.takhin.common.json.Doc;
 import java.time.Duration;
 
 /** Section {@code transactions}. */
-@Doc("Transactions of Kafka clients. storage.transactionTimeoutMax limits their duration.")
+@Doc("Transactions of Kafka clients. storage.maxTransactionTimeout limits their duration.")
 public record TransactionsConfig(
         @Setting(value = "7d", min = "1m", max = "3650d") @Doc("How long an idle transactional id is remembered.")
         Duration idExpiration,

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,11 +72,11 @@ class ConfigurationTest {
                                 + " saslMechanisms: [PLAIN, SCRAM-SHA-512], saslUsersFile: u,"
                                 + " listeners: {external: {listen: '[::]:9094', advertised: 'e:9094', protocol: ssl,"
                                 + " tlsCertificateFile: e.pem, saslMechanisms: [PLAIN]}},"
-                                + " connectionsMax: 3, connectionsPerAddressMax: 2,"
-                                + " idleTimeout: 2s, receiveTimeout: 3s, requestBytesMax: 5MiB,"
-                                + " otherRequestBytesMax: 1MiB, requestFieldsMax: 1001, requestMemory: 6MiB,"
-                                + " inFlightMax: 7, fetchBytesMax: 8KiB, fetchSessionsMax: 9,"
-                                + " describePartitionsMax: 10, createPartitionsMax: 11}",
+                                + " maxConnections: 3, maxConnectionsPerAddress: 2,"
+                                + " idleTimeout: 2s, receiveTimeout: 3s, maxRequestBytes: 5MiB,"
+                                + " maxOtherRequestBytes: 1MiB, maxRequestFields: 1001, requestMemory: 6MiB,"
+                                + " maxInFlight: 7, maxFetchBytes: 8KiB, maxFetchSessions: 9,"
+                                + " maxDescribePartitions: 10, maxCreatePartitions: 11}",
                         new KafkaConfig(
                                 new HostPort("0.0.0.0", 0),
                                 "k:9092",
@@ -124,9 +125,9 @@ class ConfigurationTest {
                                 Duration.ofDays(7),
                                 new DataSize(4 << 10),
                                 50),
-                        "{sizeMax: 2, sessionTimeoutMin: 1s, sessionTimeoutMax: 2s, initialRebalanceDelay: 3ms,"
+                        "{maxSize: 2, minSessionTimeout: 1s, maxSessionTimeout: 2s, initialRebalanceDelay: 3ms,"
                                 + " sessionTimeout: 4s, heartbeatInterval: 500ms, assignmentInterval: 6ms,"
-                                + " offsetsRetention: 7h, offsetMetadataBytesMax: 8B, offsetsPartitions: 9}",
+                                + " offsetsRetention: 7h, maxOffsetMetadataBytes: 8B, offsetsPartitions: 9}",
                         new ConsumerGroupsConfig(
                                 2,
                                 Duration.ofSeconds(1),
@@ -147,12 +148,12 @@ class ConfigurationTest {
                         "admin",
                         new AdminConfig(new HostPort("127.0.0.1", 7070), List.of(), "", "", "", 256, 200),
                         "{listen: '[::1]:7071', hosts: [a, b], socket: /s, tlsCertificateFile: c, tlsKeyFile: k,"
-                                + " connectionsMax: 9, connectionsPerAddressMax: 8}",
+                                + " maxConnections: 9, maxConnectionsPerAddress: 8}",
                         new AdminConfig(new HostPort("::1", 7071), List.of("a", "b"), "/s", "c", "k", 9, 8)),
                 new Case(
                         "probes",
                         new ProbesConfig("", 32, false),
-                        "{listen: '127.0.0.1:7080', connectionsMax: 4}",
+                        "{listen: '127.0.0.1:7080', maxConnections: 4}",
                         new ProbesConfig("127.0.0.1:7080", 4, false)),
                 new Case(
                         "raft",
@@ -202,7 +203,7 @@ class ConfigurationTest {
                                 Duration.ofMinutes(15)),
                         "{flush: interval, flushInterval: 20ms, checkpointInterval: 5s, freeSpaceReserve: 1GiB,"
                                 + " retentionCheckInterval: 2h, cleanerInterval: 3m, cleanerBuffer: 2MiB,"
-                                + " scrubRate: 1MiB, producerIdExpiry: 7d, transactionTimeoutMax: 1m}",
+                                + " scrubRate: 1MiB, producerIdExpiry: 7d, maxTransactionTimeout: 1m}",
                         new StorageConfig(
                                 StorageConfig.Flush.INTERVAL,
                                 Duration.ofMillis(20),
@@ -332,6 +333,33 @@ class ConfigurationTest {
                 "raft.enabled: \"yes\" must be true or false (TAKHIN_RAFT_ENABLED)")) {
             assertTrue(problems.contains(expected), () -> expected + " in: " + problems);
         }
+    }
+
+    @Test
+    void refusesRenamedKeysWithTheirNewNames() {
+        // When
+        var problems = problems(
+                "kafka: {connectionsMax: 5}\npage: {schemaRegistry: x}",
+                Map.of(),
+                Map.of("TAKHIN_GROUPS_SIZE_MAX", "3", "TAKHIN_PAGE_SCHEMA_REGISTRY", "x"));
+
+        // Then
+        for (var expected : List.of(
+                "kafka.connectionsMax: renamed to kafka.maxConnections (takhin.yaml:1)",
+                "page: renamed to ui (takhin.yaml:2)",
+                "TAKHIN_GROUPS_SIZE_MAX: renamed to TAKHIN_GROUPS_MAX_SIZE",
+                "TAKHIN_PAGE_SCHEMA_REGISTRY: renamed to TAKHIN_UI_SCHEMA_REGISTRY")) {
+            assertTrue(problems.contains(expected), () -> expected + " in: " + problems);
+        }
+    }
+
+    @Test
+    void renamesKeysOnlyToKeysThatExist() {
+        var known = ConfigKey.all().stream()
+                .flatMap(key -> Stream.of(key.section(), key.path()))
+                .toList();
+
+        RenamedKeys.PATHS.values().forEach(path -> assertTrue(known.contains(path), path));
     }
 
     @Test

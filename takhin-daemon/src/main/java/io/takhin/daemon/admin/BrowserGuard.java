@@ -18,7 +18,7 @@ record BrowserGuard(Set<String> hosts) {
     private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
 
     /** Whether a request was sent by a web page. */
-    static boolean isFromPage(HttpExchange exchange) {
+    static boolean isFromWebUi(HttpExchange exchange) {
         return exchange.field("Origin").isPresent()
                 || exchange.field("Sec-Fetch-Site").isPresent();
     }

@@ -65,8 +65,8 @@ final class Dispatcher implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         // Links may lead to the page, and its files contain nothing about the cluster.
-        boolean forPage = PageFiles.serves(exchange);
-        handle(exchange, forPage ? guard::checkHost : guard::check);
+        boolean forWebUi = WebUiFiles.serves(exchange);
+        handle(exchange, forWebUi ? guard::checkHost : guard::check);
     }
 
     private void handle(HttpExchange exchange, Consumer<HttpExchange> check) throws IOException {
@@ -112,7 +112,7 @@ final class Dispatcher implements HttpHandler {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        if (PageFiles.serves(exchange) && PageFiles.serve(exchange)) {
+        if (WebUiFiles.serves(exchange) && WebUiFiles.serve(exchange)) {
             return;
         }
         var path = exchange.path();
@@ -124,7 +124,7 @@ final class Dispatcher implements HttpHandler {
             forward(exchange, permits, path.substring(NodeForwarding.PREFIX.length()));
         } else if (streams.serves(path)) {
             requireMethod(exchange, false);
-            if (BrowserGuard.isFromPage(exchange) && !path.equals(Streams.WATCH_PATH)) {
+            if (BrowserGuard.isFromWebUi(exchange) && !path.equals(Streams.WATCH_PATH)) {
                 throw TakhinException.of(ErrorCode.UNAUTHORIZED, "web pages can't use this stream");
             }
             // Before it occupies a stream.
@@ -170,7 +170,7 @@ final class Dispatcher implements HttpHandler {
             HttpExchange exchange, Permits permits, Routes.Route<Q, R> route, OptionalInt node) throws IOException {
         boolean reads = route.method().kind() == AdminMethod.Kind.READ;
         requireMethod(exchange, reads);
-        if (BrowserGuard.isFromPage(exchange) && !reads && !route.method().equals(SecurityMethods.LOGIN)) {
+        if (BrowserGuard.isFromWebUi(exchange) && !reads && !route.method().equals(SecurityMethods.LOGIN)) {
             throw TakhinException.of(ErrorCode.UNAUTHORIZED, "web pages can't change anything");
         }
         var call = Requests.call(exchange).by(permits);
@@ -192,7 +192,7 @@ final class Dispatcher implements HttpHandler {
                 return;
             }
             var reply = forwarded
-                    ? forwarding.ask(node.getAsInt(), route.method(), request, call)
+                    ? forwarding.call(node.getAsInt(), route.method(), request, call)
                     : handled(route, request, call);
             if (route.method().kind() == AdminMethod.Kind.CHANGE) {
                 ChangeRecord.made(audit, permits.caller(), route.method().name(), request, reply);

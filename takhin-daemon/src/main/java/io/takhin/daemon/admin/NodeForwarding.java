@@ -50,7 +50,7 @@ record NodeForwarding(Supplier<Backend> backend, Routes routes) {
     }
 
     /** Sends a request to a node and returns its reply. */
-    <Q extends Record, R extends Record> R ask(int node, AdminMethod<Q, R> method, Q request, Call call) {
+    <Q extends Record, R extends Record> R call(int node, AdminMethod<Q, R> method, Q request, Call call) {
         return parsed(node, askForJson(node, method, request, call), method.reply());
     }
 
@@ -63,7 +63,7 @@ record NodeForwarding(Supplier<Backend> backend, Routes routes) {
                 .put((byte) '\n')
                 .put(json)
                 .flip();
-        var answer = await(node, backend.get().peers().ask(node, PeerLink.Adapter.ADMIN, frame), call);
+        var answer = await(node, backend.get().peers().call(node, PeerLink.Adapter.ADMIN, frame), call);
         var content = new byte[answer.remaining() - 1];
         byte kind = answer.get();
         answer.get(content);

@@ -51,10 +51,10 @@ public final class ProbeServer implements AutoCloseable {
      *
      * @throws IOException if the address can't be bound
      */
-    public static ProbeServer start(InetSocketAddress address, int connectionsMax, Checks checks) throws IOException {
+    public static ProbeServer start(InetSocketAddress address, int maxConnections, Checks checks) throws IOException {
         var limits = new HttpLimits(
-                connectionsMax,
-                connectionsMax,
+                maxConnections,
+                maxConnections,
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(60),

@@ -168,7 +168,7 @@ final class Routes {
         add(AdminMethods.CLUSTER_UPGRADE, cluster(ALTER), operator(ClusterAdmin::upgrade));
         add(AdminMethods.CLUSTER_BALANCE, cluster(ALTER), operator(ClusterAdmin::balance));
         add(AdminMethods.CLUSTER_RECOVER_GROUP, cluster(ALTER), operator(ClusterAdmin::recover));
-        add(AdminMethods.SNAPSHOT_CREATE, cluster(ALTER), operator(ClusterAdmin::checkpoint));
+        add(AdminMethods.SNAPSHOT_CREATE, cluster(ALTER), operator(ClusterAdmin::snapshot));
         add(
                 SecurityMethods.USER_LIST,
                 cluster(DESCRIBE),
@@ -219,7 +219,7 @@ final class Routes {
                 ClusterTlsHandlers::visible);
         add(SecurityMethods.ANONYMOUS_CLIENTS, cluster(DESCRIBE), (_, _) -> AnonymousViews.reply(security.anonymous()));
         add(
-                SecurityMethods.AUTHORITY_CREATE,
+                SecurityMethods.CA_CREATE,
                 cluster(ALTER),
                 whenOpen(backend -> new ClusterTlsHandlers(backend, security.certificates())::createAuthority));
         add(

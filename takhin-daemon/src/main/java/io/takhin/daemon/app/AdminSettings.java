@@ -34,8 +34,8 @@ final class AdminSettings {
         var settings = configuration.admin();
         var usual = HttpLimits.DEFAULT;
         var limits = new HttpLimits(
-                settings.connectionsMax(),
-                settings.connectionsPerAddressMax(),
+                settings.maxConnections(),
+                settings.maxConnectionsPerAddress(),
                 usual.headTimeout(),
                 usual.bodyTimeout(),
                 usual.idleTimeout(),
@@ -68,6 +68,6 @@ final class AdminSettings {
                 version,
                 withConsensus,
                 RecordShape.enumName(configuration.kafka().protocol()),
-                SchemaRegistry.of(configuration.page()));
+                SchemaRegistry.of(configuration.ui()));
     }
 }

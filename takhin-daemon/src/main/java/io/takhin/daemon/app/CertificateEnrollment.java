@@ -3,7 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.client.Login;
-import io.takhin.common.admin.client.PresentedAuthority;
+import io.takhin.common.admin.client.PresentedCa;
 import io.takhin.common.admin.client.ServerTrust;
 import io.takhin.common.admin.security.JoinTicket;
 import io.takhin.common.admin.security.NodeJoin;
@@ -14,7 +14,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.node.NodeIdentity;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
@@ -100,8 +100,8 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
             throw TakhinException.of(
                     ErrorCode.USAGE, "security.joinFile: the token is for node " + ticket.nodeId() + ", not " + id);
         }
-        var keys = ClusterAuthority.newKeys();
-        certificates.install(keys.getPrivate(), askToJoin(ticket, raft, keys.getPublic()));
+        var keys = ClusterCa.newKeys();
+        certificates.install(keys.getPrivate(), requestJoin(ticket, raft, keys.getPublic()));
         certificates.require();
         LOG.atInfo().addKeyValue("cluster", ticket.clusterId()).log("received a certificate of the cluster");
     }
@@ -110,13 +110,13 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
      * Asks a member to add this node as a voter; returns the node's certificate. The secret is sent only to servers
      * that present the token's authority.
      */
-    private static String askToJoin(JoinTicket ticket, String raft, PublicKey key) {
+    private static String requestJoin(JoinTicket ticket, String raft, PublicKey key) {
         var request = new NodeJoin.Request(ticket.id(), ticket.secret(), ticket.nodeId(), raft, key.getEncoded());
         var problems = new StringBuilder();
         for (var address : ticket.members()) {
             var endpoint = Endpoint.parse(address);
             try {
-                var shown = PresentedAuthority.of(endpoint, TIMEOUT);
+                var shown = PresentedCa.of(endpoint, TIMEOUT);
                 if (shown.isPresent() && shown.get().hash().equals(ticket.authorityHash())) {
                     var login = new Login(null, ServerTrust.of(shown.get().pem()));
                     try (var client = new HttpAdminClient(List.of(endpoint), login)) {
@@ -145,14 +145,14 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
      */
     void joinWithKey(ClusterKey key, Collection<String> voters, String raft, CountDownLatch ended) {
         int id = configuration.node().id();
-        var issuer = new ClusterAuthority(certificates);
+        var issuer = new ClusterCa(certificates);
         var members = voters.stream().filter(voter -> !voter.equals(raft)).toList();
         var ticket = new JoinTicket(
                 "", issuer.joinSecret(key.authority(), id), id, key.clusterId(), issuer.hash(key.authority()), members);
         try {
             do {
                 try {
-                    askToJoin(ticket, raft, ClusterAuthority.newKeys().getPublic());
+                    requestJoin(ticket, raft, ClusterCa.newKeys().getPublic());
                 } catch (TakhinException e) {
                     LOG.atDebug().setCause(e).log("No member adds this node yet");
                 }

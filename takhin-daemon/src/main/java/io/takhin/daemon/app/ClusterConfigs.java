@@ -23,9 +23,9 @@ record ClusterConfigs(Configuration configuration, KafkaTopicConfigRules rules, 
                 .connectionLimits(
                         control.number(node, "max.connections")
                                 .map(Math::toIntExact)
-                                .orElse(configuration.kafka().connectionsMax()),
+                                .orElse(configuration.kafka().maxConnections()),
                         control.number(node, "max.connections.per.ip")
                                 .map(Math::toIntExact)
-                                .orElse(configuration.kafka().connectionsPerAddressMax()));
+                                .orElse(configuration.kafka().maxConnectionsPerAddress()));
     }
 }

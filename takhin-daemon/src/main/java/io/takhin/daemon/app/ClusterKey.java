@@ -2,7 +2,7 @@ package io.takhin.daemon.app;
 
 import io.takhin.daemon.core.security.Authority;
 import io.takhin.daemon.port.IdSource;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.tls.Pem;
 import java.time.Instant;
 import java.util.regex.Pattern;
@@ -26,7 +26,7 @@ public record ClusterKey(String clusterId, Authority authority) {
     /** Creates the key of a new cluster; needs no connection. */
     public static ClusterKey create() {
         var id = new IdSource().draw().toString();
-        return new ClusterKey(id, ClusterAuthority.create(id, Instant.now()));
+        return new ClusterKey(id, ClusterCa.create(id, Instant.now()));
     }
 
     /**

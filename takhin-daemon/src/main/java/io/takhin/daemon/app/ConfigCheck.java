@@ -44,7 +44,7 @@ public final class ConfigCheck {
                                 new PasswordLogins(new ScramPasswords()),
                                 new AuditLog())));
         collect(problems, () -> AdminTls.of(configuration.admin()));
-        collect(problems, () -> SchemaRegistry.of(configuration.page()));
+        collect(problems, () -> SchemaRegistry.of(configuration.ui()));
         collect(problems, () -> OwnCertificate.of(configuration));
         collect(problems, () -> new NodeBackup(configuration.backup()).close());
         collect(problems, () -> CoordinatorOptions.check(configuration.groups()));

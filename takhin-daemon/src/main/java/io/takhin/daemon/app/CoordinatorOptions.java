@@ -17,12 +17,12 @@ final class CoordinatorOptions {
      * @throws TakhinException with USAGE, naming the key
      */
     static void check(ConsumerGroupsConfig groups) {
-        if (groups.sessionTimeoutMin().compareTo(groups.sessionTimeoutMax()) > 0) {
+        if (groups.minSessionTimeout().compareTo(groups.maxSessionTimeout()) > 0) {
             throw TakhinException.of(
                     ErrorCode.USAGE,
-                    "groups.sessionTimeoutMin: " + groups.sessionTimeoutMin().toMillis()
-                            + " ms is more than groups.sessionTimeoutMax, "
-                            + groups.sessionTimeoutMax().toMillis() + " ms");
+                    "groups.minSessionTimeout: " + groups.minSessionTimeout().toMillis()
+                            + " ms is more than groups.maxSessionTimeout, "
+                            + groups.maxSessionTimeout().toMillis() + " ms");
         }
         if (groups.heartbeatInterval().compareTo(groups.sessionTimeout()) >= 0) {
             throw TakhinException.of(
@@ -39,7 +39,7 @@ final class CoordinatorOptions {
         return new TxnSettings(
                 transactions.partitions(),
                 usual.segmentBytes(),
-                configuration.storage().transactionTimeoutMax(),
+                configuration.storage().maxTransactionTimeout(),
                 transactions.timeoutCheckInterval(),
                 transactions.idExpiration(),
                 usual.idExpirationCheckInterval(),

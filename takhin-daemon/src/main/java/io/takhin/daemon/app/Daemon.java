@@ -95,7 +95,7 @@ final class Daemon implements AutoCloseable {
                         memory,
                         security.audit(),
                         kafka.listeners()::connections,
-                        kafka.listeners()::connectionsMax,
+                        kafka.listeners()::maxConnections,
                         kafka.listeners().quotas()::throttledMs,
                         new PresentedCertificates(configuration, security.certificates())::all,
                         kafka::groupAdmin,
@@ -190,7 +190,7 @@ final class Daemon implements AutoCloseable {
         if (closed.get()) {
             return;
         }
-        try (var consensus = new RaftOpening(
+        try (var consensus = new RaftBootstrap(
                 configuration,
                 rules,
                 faults,
@@ -201,7 +201,7 @@ final class Daemon implements AutoCloseable {
                 version,
                 security.certificates())) {
             backend.state("opening metadata");
-            var progress = new OpeningProgress(backend::state);
+            var progress = new LogLoadProgress(backend::state);
             if (withConsensus) {
                 consensus.enrol(directory.path());
             }
@@ -214,7 +214,7 @@ final class Daemon implements AutoCloseable {
             }
             var opened = withConsensus
                     ? consensus.open(directory.path(), progress::opened)
-                    : new DirectOpening(configuration, rules, faults, memory, this::self)
+                    : new DirectBootstrap(configuration, rules, faults, memory, this::self)
                             .open(directory.path(), progress::opened);
             backend.open(opened);
             security.follow(opened, kafka.listeners()::closeInvalidLogins);
@@ -255,7 +255,7 @@ final class Daemon implements AutoCloseable {
     }
 
     /** Waits until the node belongs to a cluster; false if the daemon is closed first. */
-    private boolean isMember(RaftOpening consensus) throws IOException {
+    private boolean isMember(RaftBootstrap consensus) throws IOException {
         if (!consensus.mustWait(directory.path())) {
             return true;
         }

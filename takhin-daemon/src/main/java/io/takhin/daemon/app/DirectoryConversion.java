@@ -5,7 +5,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.cluster.apply.InitialCheckpoints;
+import io.takhin.daemon.cluster.apply.InitialSnapshots;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
@@ -44,7 +44,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         /** The partition logs are recovered and flushed. */
         LOGS_RECOVERED,
         /** The checkpoints of all Raft groups are written. */
-        CHECKPOINTS_WRITTEN,
+        SNAPSHOTS_WRITTEN,
         /** The Raft logs are written. */
         RAFT_LOGS_WRITTEN,
         /** {@code node.json} is written. */
@@ -71,7 +71,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         // Opening a command log truncates an incomplete last command, so a copy is opened.
         var copy = Files.createTempDirectory("takhin-init-");
         try {
-            try (var files = Files.newDirectoryStream(DirectOpening.commands(data))) {
+            try (var files = Files.newDirectoryStream(DirectBootstrap.commands(data))) {
                 for (var file : files) {
                     Files.copy(file, copy.resolve(file.getFileName()));
                 }
@@ -94,7 +94,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         DurableFiles.deleteTree(data.resolve("checkpoint"));
         RaftVolume.clear(data);
         RaftVolume.link(data, configuration.raft().dir());
-        var image = image(DirectOpening.commands(data), wanted);
+        var image = image(DirectBootstrap.commands(data), wanted);
         int id = configuration.node().id();
         var ids = new RaftGroupIds(image.clusterId(), image.dataGroups());
         var store = new KafkaReplicaStore(
@@ -105,8 +105,8 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
             store.open(image.topics(), (_, _) -> {});
             var producers = recover(store);
             reached.accept(Step.LOGS_RECOVERED);
-            InitialCheckpoints.write(data, ids, TERM, image, new Replicas(store), producers);
-            reached.accept(Step.CHECKPOINTS_WRITTEN);
+            InitialSnapshots.write(data, ids, TERM, image, new Replicas(store), producers);
+            reached.accept(Step.SNAPSHOTS_WRITTEN);
         }
         InitialRaftLogs.write(data, ids, id, address, TERM);
         DurableFiles.syncDirectory(data);
@@ -119,7 +119,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
 
     /** Deletes the command log, which a cluster does not use. */
     void finish() throws IOException {
-        DurableFiles.deleteTree(DirectOpening.commands(data));
+        DurableFiles.deleteTree(DirectBootstrap.commands(data));
         reached.accept(Step.COMMANDS_DELETED);
     }
 

@@ -98,7 +98,7 @@ public final class DirectoryInit {
             Configuration configuration, DirectoryConversion conversion, String wanted, boolean dryRun)
             throws IOException {
         var data = configuration.node().dataDir();
-        if (!DirectOpening.hasMetadata(data)) {
+        if (!DirectBootstrap.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, data + " has no data to convert")
                     .withHint("for a new directory, omit --convert");
         }
@@ -129,7 +129,7 @@ public final class DirectoryInit {
             }
             return new Prepared(false, data, id, found.get().clusterId(), 0);
         }
-        if (DirectOpening.hasMetadata(data)) {
+        if (DirectBootstrap.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
                     .withHint("add --convert to convert it, or choose an empty directory");
         }

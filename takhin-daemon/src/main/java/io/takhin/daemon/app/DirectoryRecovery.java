@@ -215,7 +215,7 @@ public final class DirectoryRecovery {
                 group.term(),
                 group.lastTerm(),
                 group.lastIndex(),
-                group.checkpointIndex(),
+                group.snapshotIndex(),
                 group.voterNames());
     }
 }

@@ -8,7 +8,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.snapshot.SnapshotInput;
-import io.takhin.daemon.cluster.apply.InitialCheckpoints;
+import io.takhin.daemon.cluster.apply.InitialSnapshots;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
@@ -198,7 +198,7 @@ public final class DirectoryRestore {
             bytes = records.fill(progress);
             image = image.with(
                     List.of(new MetadataEvent.ProducerIdsAllocated(records.nextProducerId(), PRODUCER_IDS_SKIPPED)));
-            InitialCheckpoints.write(directory, ids, records.term(), image, replicas, records.producers());
+            InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
             InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
         }
         DirectoryInit.writeIdentity(directory, node.id(), cluster, node.dataGroups(), node.raft());

@@ -80,7 +80,7 @@ final class KafkaServer implements AutoCloseable {
                         node.anonymousClients())));
         try {
             long requestMemory = Math.max(
-                    kafka.requestBytesMax().bytes(),
+                    kafka.maxRequestBytes().bytes(),
                     memory.grant(
                             MemoryShare.KAFKA_REQUESTS, kafka.requestMemory().bytes()));
             var listeners = KafkaListeners.bind(settings, limits(kafka, requestMemory));
@@ -103,32 +103,32 @@ final class KafkaServer implements AutoCloseable {
     /** Refuses settings that contradict each other, with USAGE. */
     static void check(KafkaConfig kafka) {
         KafkaAddresses.check(kafka);
-        if (kafka.requestMemory().bytes() < kafka.requestBytesMax().bytes()) {
+        if (kafka.requestMemory().bytes() < kafka.maxRequestBytes().bytes()) {
             throw TakhinException.of(
                     ErrorCode.USAGE,
-                    "kafka.requestMemory: " + kafka.requestMemory() + " is less than kafka.requestBytesMax, "
-                            + kafka.requestBytesMax());
+                    "kafka.requestMemory: " + kafka.requestMemory() + " is less than kafka.maxRequestBytes, "
+                            + kafka.maxRequestBytes());
         }
-        if (kafka.otherRequestBytesMax().bytes() > kafka.requestBytesMax().bytes()) {
+        if (kafka.maxOtherRequestBytes().bytes() > kafka.maxRequestBytes().bytes()) {
             throw TakhinException.of(
                     ErrorCode.USAGE,
-                    "kafka.otherRequestBytesMax: " + kafka.otherRequestBytesMax()
-                            + " is more than kafka.requestBytesMax, " + kafka.requestBytesMax());
+                    "kafka.maxOtherRequestBytes: " + kafka.maxOtherRequestBytes()
+                            + " is more than kafka.maxRequestBytes, " + kafka.maxRequestBytes());
         }
     }
 
     private static ListenerLimits limits(KafkaConfig kafka, long requestMemory) {
         return new ListenerLimits(
                 ListenerLimits.DEFAULT.processors(),
-                kafka.requestBytesMax().bytesInt(),
-                kafka.otherRequestBytesMax().bytesInt(),
-                kafka.requestFieldsMax(),
+                kafka.maxRequestBytes().bytesInt(),
+                kafka.maxOtherRequestBytes().bytesInt(),
+                kafka.maxRequestFields(),
                 requestMemory,
-                kafka.inFlightMax(),
+                kafka.maxInFlight(),
                 kafka.idleTimeout(),
                 kafka.receiveTimeout(),
-                kafka.connectionsMax(),
-                kafka.connectionsPerAddressMax());
+                kafka.maxConnections(),
+                kafka.maxConnectionsPerAddress());
     }
 
     /** Operator requests for consumer groups. Throws NO_LEADER until their coordinators have started. */
@@ -197,10 +197,10 @@ final class KafkaServer implements AutoCloseable {
         certificates.requireAuthority(backend);
         var settings = new KafkaSettings(
                 configuration.topics().autoCreate(),
-                kafka.fetchBytesMax().bytesInt(),
-                kafka.fetchSessionsMax(),
-                kafka.describePartitionsMax(),
-                kafka.createPartitionsMax(),
+                kafka.maxFetchBytes().bytesInt(),
+                kafka.maxFetchSessions(),
+                kafka.maxDescribePartitions(),
+                kafka.maxCreatePartitions(),
                 logs,
                 KafkaNames.of(configuration, advertised(), furtherAdvertised(), logs));
         var producerIds = new ProducerIds(backend);

@@ -47,7 +47,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
                 version,
                 configuration.node().dataDir(),
                 configuration.storage().freeSpaceReserve().bytes(),
-                configuration.admin().connectionsMax());
+                configuration.admin().maxConnections());
         this.metrics = new MetricsReader(node, backend, backend, records, sources, InstantSource.system());
     }
 

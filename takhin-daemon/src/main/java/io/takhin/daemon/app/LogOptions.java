@@ -26,7 +26,7 @@ final class LogOptions {
                 storage.retentionCheckInterval(),
                 storage.cleanerInterval(),
                 storage.producerIdExpiry(),
-                storage.transactionTimeoutMax(),
+                storage.maxTransactionTimeout(),
                 storage.cleanerBuffer().bytesInt(),
                 memory.grant(
                                 MemoryShare.COMPACTION,

@@ -77,7 +77,7 @@ final class NodeChecks implements ProbeServer.Checks {
                     "probes.listen: unknown host " + wanted.get().host());
         }
         try {
-            var server = ProbeServer.start(address, configuration.probes().connectionsMax(), this);
+            var server = ProbeServer.start(address, configuration.probes().maxConnections(), this);
             LOG.atInfo()
                     .addKeyValue(
                             "address",

@@ -16,7 +16,7 @@ import io.takhin.daemon.port.security.PasswordLogins;
 import io.takhin.daemon.port.security.Quotas;
 import io.takhin.daemon.security.AclAccess;
 import io.takhin.daemon.security.AuditLog;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.security.ScramPasswords;
 import java.io.IOException;
@@ -117,7 +117,7 @@ final class NodeSecurity implements AutoCloseable {
                 logins,
                 audit,
                 () -> adminTls.or(certificates::context),
-                new ClusterAuthority(certificates),
+                new ClusterCa(certificates),
                 anonymous,
                 quotas,
                 InstantSource.system());

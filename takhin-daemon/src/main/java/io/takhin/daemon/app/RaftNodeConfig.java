@@ -32,7 +32,7 @@ record RaftNodeConfig(Configuration configuration) {
      * single initial voter; it applies to new directories only, so that upgrading a package changes nothing.
      */
     private static boolean isToConvert(RaftConfig raft, Path data) {
-        boolean stays = !raft.enabled() && raft.initialVoters().size() == 1 && DirectOpening.hasMetadata(data);
+        boolean stays = !raft.enabled() && raft.initialVoters().size() == 1 && DirectBootstrap.hasMetadata(data);
         if (stays) {
             LOG.atWarn()
                     .addKeyValue("directory", data)
@@ -104,7 +104,7 @@ record RaftNodeConfig(Configuration configuration) {
      * both.
      */
     private static void refuseRecordsOfOneNode(Path data) {
-        if (DirectOpening.hasMetadata(data)) {
+        if (DirectBootstrap.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
                     .withHint("convert it with: takhin init --convert; or start it without --raft and raft.enabled");
         }
@@ -116,8 +116,8 @@ record RaftNodeConfig(Configuration configuration) {
         return new RaftOptions.Tuning(
                 usual.electionMin(),
                 usual.electionMax(),
-                usual.checkpointInterval(),
-                usual.checkpointBytes(),
+                usual.snapshotInterval(),
+                usual.snapshotBytes(),
                 atLeastASecond(storage.retentionCheckInterval()),
                 storage.producerIdExpiry(),
                 usual.segmentBytes(),

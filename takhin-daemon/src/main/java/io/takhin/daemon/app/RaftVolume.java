@@ -73,11 +73,11 @@ final class RaftVolume {
 
     /** Whether the node may have acknowledged entries in its Raft log. */
     private static boolean isUsed(Path data) throws IOException {
-        var checkpoints = data.resolve("checkpoint");
-        if (Files.isDirectory(checkpoints)) {
-            // A restored or converted node has checkpoints before its first start.
+        var snapshots = data.resolve("checkpoint");
+        if (Files.isDirectory(snapshots)) {
+            // A restored or converted node has snapshots before its first start.
             try (var found =
-                    Files.find(checkpoints, 2, (path, _) -> path.getNameCount() > checkpoints.getNameCount() + 1)) {
+                    Files.find(snapshots, 2, (path, _) -> path.getNameCount() > snapshots.getNameCount() + 1)) {
                 if (found.findFirst().isPresent()) {
                     return true;
                 }

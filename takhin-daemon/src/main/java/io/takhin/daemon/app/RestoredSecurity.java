@@ -8,7 +8,7 @@ import io.takhin.common.snapshot.SnapshotHeader;
 import io.takhin.daemon.core.security.ClientQuota;
 import io.takhin.daemon.core.security.ScramKeys;
 import io.takhin.daemon.core.security.SecurityChange;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class RestoredSecurity {
         if (saved.nodeTls() || enforced) {
             // Also without TLS between nodes: the Kafka listener of a closed cluster needs a certificate.
             var clock = InstantSource.system();
-            var authority = ClusterAuthority.create(node.clusterId(), clock.instant());
+            var authority = ClusterCa.create(node.clusterId(), clock.instant());
             changes.add(new SecurityChange.InstallAuthority(authority));
             var certificates = NodeCertificates.open(directory, Set.of(), VALIDITY, clock);
             certificates.renew(authority, node);

@@ -1,6 +1,6 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.config.PageConfig;
+import io.takhin.common.config.WebUiConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.schema.SchemaDecoder;
@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The schema registry of section {@code page}. */
+/** The schema registry of section {@code ui}. */
 final class SchemaRegistry {
 
     private static final Set<String> SCHEMES = Set.of("http", "https");
@@ -23,12 +23,12 @@ final class SchemaRegistry {
      *
      * @throws TakhinException with USAGE if the address or the file with the login is invalid
      */
-    static Optional<Supplier<SchemaDecoder>> of(PageConfig page) {
-        if (page.schemaRegistry().isEmpty()) {
+    static Optional<Supplier<SchemaDecoder>> of(WebUiConfig ui) {
+        if (ui.schemaRegistry().isEmpty()) {
             return Optional.empty();
         }
-        var address = address(page.schemaRegistry());
-        var login = login(page.schemaRegistryLoginFile());
+        var address = address(ui.schemaRegistry());
+        var login = login(ui.schemaRegistryLoginFile());
         return Optional.of(() -> SchemaDecoders.load().of(address, login));
     }
 
@@ -44,8 +44,8 @@ final class SchemaRegistry {
         }
         throw TakhinException.of(
                 ErrorCode.USAGE,
-                "page.schemaRegistry must be an address such as http://registry:8081; a login belongs in"
-                        + " page.schemaRegistryLoginFile");
+                "ui.schemaRegistry must be an address such as http://registry:8081; a login belongs in"
+                        + " ui.schemaRegistryLoginFile");
     }
 
     private static @Nullable String login(String file) {
@@ -59,7 +59,7 @@ final class SchemaRegistry {
             }
             throw new IllegalArgumentException(file + " must contain USER:PASSWORD");
         } catch (IllegalArgumentException e) {
-            throw TakhinException.of(ErrorCode.USAGE, "page.schemaRegistryLoginFile: " + e.getMessage(), e);
+            throw TakhinException.of(ErrorCode.USAGE, "ui.schemaRegistryLoginFile: " + e.getMessage(), e);
         }
     }
 }

@@ -19,9 +19,9 @@ record BackendShutdown(RaftGroups groups, Peers peers, RaftNode node, NodeThread
     }
 
     void run() {
-        quietly("checkpoints", () -> {
+        quietly("snapshots", () -> {
             for (var group : groups.all().toList()) {
-                group.states().checkpointNow();
+                group.states().snapshotNow();
             }
         });
         quietly("peers", peers::close);
@@ -30,7 +30,7 @@ record BackendShutdown(RaftGroups groups, Peers peers, RaftNode node, NodeThread
         quietly(
                 "metadata",
                 () -> groups.metadata()
-                        .checkpointer()
+                        .snapshotter()
                         .newest()
                         .ifPresent(groups.metadata().machine()::suspend));
         quietly("partition logs", ports.logs()::close);

@@ -20,12 +20,12 @@ public final class BackendStart {
     private BackendStart() {}
 
     /**
-     * Restores the directory's state from its newest checkpoints and joins the cluster; later entries are replayed in
-     * the background. Returns before the groups have leaders: {@link RaftBackend#cluster} says when the node is ready.
+     * Restores the directory's state from its newest snapshots and joins the cluster; later entries are replayed in the
+     * background. Returns before the groups have leaders: {@link RaftBackend#cluster} says when the node is ready.
      *
      * @param port serves other nodes from now on; the backend closes it, and a failure does, too
      * @throws IOException if something can't be opened; the message names it and the next step
-     * @throws UnsupportedLevelException if a checkpoint is of a newer release
+     * @throws UnsupportedLevelException if a snapshot is of a newer release
      * @throws io.takhin.common.error.TakhinException if the directory belongs to another node or cluster
      */
     public static RaftBackend open(RaftOptions options, RaftPorts ports, PeerPort port, LogStore.Progress progress)

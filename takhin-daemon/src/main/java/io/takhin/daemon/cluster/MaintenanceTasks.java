@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Background tasks of a node: checkpoints on every node; retention, topic placement and similar decisions on leaders
+ * Background tasks of a node: snapshots on every node; retention, topic placement and similar decisions on leaders
  * only.
  */
 final class MaintenanceTasks implements MemberTasks.Schedule {
@@ -66,8 +66,8 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         member.start(this);
         every(
                 Duration.ofMillis(500),
-                "adopt copied checkpoints",
-                () -> each(groups.all(), ReplicaMaintenance::adoptCopiedCheckpoint));
+                "install copied snapshots",
+                () -> each(groups.all(), ReplicaMaintenance::installCopiedSnapshot));
         every(
                 Duration.ofSeconds(2),
                 "recover replicas",
@@ -75,9 +75,9 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         onChange("open and remove replicas", hosting);
         every(Duration.ofSeconds(1), "place topics", () -> onEachLed(placement::reconcile));
         every(
-                options.tuning().checkpointInterval(),
-                "checkpoint",
-                () -> groups.all().forEach(group -> group.states().checkpoint()));
+                options.tuning().snapshotInterval(),
+                "take snapshots",
+                () -> groups.all().forEach(group -> group.states().snapshot()));
         every(options.tuning().retentionInterval(), "retention", () -> onEachLed(this::retain));
         every(options.tuning().retentionInterval(), "forget producers", () -> onEachLed(this::forget));
     }

@@ -11,8 +11,8 @@ import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.JoinListener;
 import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.cluster.partition.PartitionAnswers;
-import io.takhin.daemon.cluster.propose.ProposalAnswer;
+import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
+import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendEntry;
@@ -54,7 +54,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
             MemberTasks member,
             RaftAdmin admin,
             FreeSpaceGuard space,
-            PartitionAnswers partitions) {}
+            PartitionQueryHandler partitions) {}
 
     /** {@code background} runs what may block. */
     PeerRequestHandler(RaftOptions options, RaftGroupIds ids, KnownIncarnations incarnations, Executor background) {
@@ -69,17 +69,16 @@ final class PeerRequestHandler implements PeerMessageHandler {
     }
 
     @Override
-    public boolean isPublic(ByteBuffer question) {
-        return ReplicaQuery.isPublic(question);
+    public boolean isPublic(ByteBuffer query) {
+        return ReplicaQuery.isPublic(query);
     }
 
     @Override
     public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
-        var question = message.kind() == PeerMessage.Kind.QUESTION
-                ? ReplicaQuery.read(message, RecordJson.Unknown.REFUSE)
-                : null;
+        var query =
+                message.kind() == PeerMessage.Kind.QUERY ? ReplicaQuery.read(message, RecordJson.Unknown.REFUSE) : null;
         boolean known = ids.has(message.group());
-        if (question instanceof ReplicaQuery.Admit admit) {
+        if (query instanceof ReplicaQuery.Admit admit) {
             // Initial voters ask each other before their Raft groups run.
             var checked = admit.from(from);
             return known || message.group().equals(JoinListener.GROUP)
@@ -105,25 +104,25 @@ final class PeerRequestHandler implements PeerMessageHandler {
         group.requireRunning();
         return switch (message.kind()) {
             // On this thread, which keeps the order of a peer's requests.
-            case PROPOSAL -> propose(connected, group, message.content()).thenApply(ProposalAnswer::toBytes);
+            case PROPOSAL -> propose(connected, group, message.content()).thenApply(ProposalReply::toBytes);
             case CALL -> connected.links.answer(message.content());
-            case QUESTION -> ask(connected, group, Objects.requireNonNull(question), message.content());
+            case QUERY -> query(connected, group, Objects.requireNonNull(query), message.content());
         };
     }
 
-    private CompletableFuture<byte[]> ask(
-            Parts connected, RaftGroupMember<?> group, ReplicaQuery question, ByteBuffer json) {
-        if (question instanceof ReplicaQuery.OnPartition(var id, var partition, var asked)) {
+    private CompletableFuture<byte[]> query(
+            Parts connected, RaftGroupMember<?> group, ReplicaQuery query, ByteBuffer json) {
+        if (query instanceof ReplicaQuery.OnPartition(var id, var partition, var asked)) {
             return connected.partitions.answer(new PartitionId(id, partition), asked);
         }
-        if (question instanceof ReplicaQuery.Elected(var node)) {
-            connected.member.monitor().ask(node);
+        if (query instanceof ReplicaQuery.Elected(var node)) {
+            connected.member.monitor().query(node);
             return CompletableFuture.completedFuture(new byte[0]);
         }
         // The status never waits for other work: a node that does not report it counts as unreachable.
-        return question instanceof ReplicaQuery.Hello
+        return query instanceof ReplicaQuery.Hello
                 ? CompletableFuture.completedFuture(RecordJson.toBytes(connected.member.status()))
-                : later(() -> answer(connected, group, question, json));
+                : later(() -> answer(connected, group, query, json));
     }
 
     private interface Answer {
@@ -151,16 +150,16 @@ final class PeerRequestHandler implements PeerMessageHandler {
                 : group.propose(entry);
     }
 
-    private static byte[] answer(Parts connected, RaftGroupMember<?> group, ReplicaQuery question, ByteBuffer json)
+    private static byte[] answer(Parts connected, RaftGroupMember<?> group, ReplicaQuery query, ByteBuffer json)
             throws IOException {
-        return switch (question) {
+        return switch (query) {
             case ReplicaQuery.NewestCheckpoint _ ->
-                group.checkpointer()
+                group.snapshotter()
                         .newestForCopy()
-                        .orElseThrow(() -> new IOException("there is no checkpoint yet"))
+                        .orElseThrow(() -> new IOException("there is no snapshot yet"))
                         .toBytes();
             case ReplicaQuery.Records _ -> {
-                group.checkpointer().extend();
+                group.snapshotter().extend();
                 yield group.machine().answer(json);
             }
             case ReplicaQuery.StartOffset _, ReplicaQuery.TopicSizes _ ->
@@ -168,7 +167,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
             case ReplicaQuery.Extents _,
                     ReplicaQuery.Hash _,
                     ReplicaQuery.TakeCheckpoint _,
-                    ReplicaQuery.InspectLog _ -> connected.admin.answer(group, question);
+                    ReplicaQuery.InspectLog _ -> connected.admin.answer(group, query);
             case ReplicaQuery.Join _ -> throw new IOException("this node belongs to a cluster already");
             case ReplicaQuery.Hello _, ReplicaQuery.Admit _, ReplicaQuery.OnPartition _, ReplicaQuery.Elected _ ->
                 throw new IllegalStateException("answered before");

@@ -13,9 +13,9 @@ import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupDirectories;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.cluster.partition.PartitionAnswers;
 import io.takhin.daemon.cluster.partition.PartitionAppends;
 import io.takhin.daemon.cluster.partition.PartitionLookup;
+import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
 import io.takhin.daemon.cluster.partition.PartitionRequests;
 import io.takhin.daemon.cluster.partition.PartitionViews;
 import io.takhin.daemon.cluster.partition.RemotePartitions;
@@ -164,7 +164,7 @@ public final class RaftBackend implements Backend {
     /** Starts the Raft groups and the node's own tasks, in this order; the answers to other nodes are complete then. */
     void start(PeerRequestHandler handler, String listen) throws IOException {
         handler.connect(new PeerRequestHandler.Parts(
-                groups, links, member, admin, ports.space(), new PartitionAnswers(requests, views)));
+                groups, links, member, admin, ports.space(), new PartitionQueryHandler(requests, views)));
         registry.logs(groups::lastEntries, () -> !groups.replicas().offline().isEmpty());
         registry.featureLevel(() -> metadata().featureLevel());
         directories.check(node.opened());
@@ -342,7 +342,7 @@ public final class RaftBackend implements Backend {
     @Override
     public List<OfflineReplica> offlineReplicas() {
         var image = metadata();
-        // The log of a deleted topic is closed after the next checkpoint.
+        // The log of a deleted topic is closed after the next snapshot.
         return groups.replicas().offline().list().stream()
                 .filter(replica -> image.topic(replica.partition().topicId()).isPresent())
                 .toList();

@@ -96,12 +96,12 @@ final class RaftEvents implements RaftGroupEvents {
         connected.groups.signals().clusterChanged();
         if (group.equals(ids.metadata()) && !closing.get()) {
             // An election shows that a majority runs, which the last poll may not have found.
-            connected.threads.work().execute(connected.member.monitor()::ask);
+            connected.threads.work().execute(connected.member.monitor()::query);
         }
     }
 
     @Override
-    public void checkpointed(UUID group) {
+    public void snapshotted(UUID group) {
         var connected = parts;
         if (connected != null && !closing.get()) {
             connected

@@ -27,7 +27,7 @@ record RaftGroupMetrics(RaftGroups groups) {
                 group.states().lastApplied(),
                 Math.max(0, group.lastEntry() - commitIndex),
                 leader.equals(OptionalInt.of(group.nodeId())) ? followers(group, commitIndex) : List.of(),
-                group.checkpointer().newestMs(),
+                group.snapshotter().newestMs(),
                 group instanceof DataGroupMember data ? data.machine().copies().bytes() : 0);
     }
 

@@ -81,7 +81,7 @@ public record RaftOptions(
      * Timeouts, and retention of the Raft log.
      *
      * @param electionMin minimum election timeout; the heartbeat interval is half of it
-     * @param checkpointBytes applied bytes after which a checkpoint is written earlier
+     * @param snapshotBytes applied bytes after which a snapshot is written earlier
      * @param retentionInterval how often leaders look for expired records and producers
      * @param producerExpiry how long a producer without batches is remembered
      * @param segmentBytes size of a Raft log segment; the log is purged by whole segments
@@ -93,8 +93,8 @@ public record RaftOptions(
     public record Tuning(
             Duration electionMin,
             Duration electionMax,
-            Duration checkpointInterval,
-            long checkpointBytes,
+            Duration snapshotInterval,
+            long snapshotBytes,
             Duration retentionInterval,
             Duration producerExpiry,
             long segmentBytes,

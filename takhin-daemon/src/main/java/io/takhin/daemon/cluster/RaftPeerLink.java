@@ -44,7 +44,7 @@ final class RaftPeerLink implements PeerLink {
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> ask(int id, Adapter adapter, ByteBuffer content) {
+    public CompletableFuture<ByteBuffer> call(int id, Adapter adapter, ByteBuffer content) {
         var request = adapter == Adapter.KAFKA
                 ? content
                 : ByteBuffer.allocate(Short.BYTES + content.remaining())

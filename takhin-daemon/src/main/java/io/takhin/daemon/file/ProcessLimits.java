@@ -68,7 +68,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
     }
 
     /** The number of connections of clients that this process can serve besides its partitions. */
-    public static int connectionsMax() {
+    public static int maxConnections() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? (int) Math.min(Integer.MAX_VALUE, unix.getMaxFileDescriptorCount() * CONNECTIONS_SHARE)
                 : Integer.MAX_VALUE;

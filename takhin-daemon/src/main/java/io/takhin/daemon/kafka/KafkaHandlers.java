@@ -74,7 +74,7 @@ public final class KafkaHandlers implements AutoCloseable {
         this.fetch = new FetchHandler(backend, records, settings);
         this.voters = new VoterChanges(backend);
         var budget = new PartitionBudget(
-                settings.createPartitionsMax(),
+                settings.maxCreatePartitions(),
                 Integer.parseInt(settings.brokerConfigs().getOrDefault("num.partitions", "1")));
         var offsets = new OffsetHandlers(backend);
         var reassignments = new ReassignmentHandlers(backend);
@@ -88,7 +88,7 @@ public final class KafkaHandlers implements AutoCloseable {
                 new SimpleHandler<>(ApiKeys.DESCRIBE_CLUSTER, cluster::describe),
                 new SimpleHandler<>(
                         ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-                        new DescribeTopicPartitionsHandler(backend, settings.describePartitionsMax())::handle),
+                        new DescribeTopicPartitionsHandler(backend, settings.maxDescribePartitions())::handle),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_LOG_DIRS, cluster::describeLogDirs),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(backend, nodes)::handle),
                 new SimpleHandler<>(ApiKeys.ADD_RAFT_VOTER, voters::add),

@@ -139,11 +139,11 @@ enum Metric {
             "takhin_raft_copied_bytes_total",
             "Records that the node has copied from others to fill or repair its replica of a data group.",
             "group"),
-    RAFT_CHECKPOINT(
+    RAFT_SNAPSHOT(
             REPLICATION,
             GAUGE,
-            "takhin_raft_checkpoint_timestamp_seconds",
-            "Time of the newest checkpoint on the node, in seconds since the epoch.",
+            "takhin_raft_snapshot_timestamp_seconds",
+            "Time of the newest snapshot on the node, in seconds since the epoch.",
             "group"),
     RAFT_FOLLOWER_LAG(
             REPLICATION,

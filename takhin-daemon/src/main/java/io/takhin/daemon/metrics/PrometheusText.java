@@ -127,9 +127,9 @@ public final class PrometheusText {
         raft(Metric.RAFT_APPLIED_INDEX, groups, RaftGroup::appliedIndex);
         raft(Metric.RAFT_PENDING, groups, RaftGroup::pending);
         raft(Metric.RAFT_COPIED, groups, RaftGroup::copiedBytes);
-        var checkpointed =
+        var snapshotted =
                 groups.stream().filter(group -> group.checkpointAtMs() > 0).toList();
-        raft(Metric.RAFT_CHECKPOINT, checkpointed, group -> group.checkpointAtMs() / MS_PER_SECOND);
+        raft(Metric.RAFT_SNAPSHOT, snapshotted, group -> group.checkpointAtMs() / MS_PER_SECOND);
         for (var group : groups) {
             for (var follower : group.followers()) {
                 text.add(Metric.RAFT_FOLLOWER_LAG, follower.lagEntries(), group.name(), follower.nodeId());

@@ -34,10 +34,10 @@ public interface ClusterAdmin {
     /** Transfers leadership and waits until this node sees the new leader. */
     LeaderTransfer.Reply transfer(LeaderTransfer.Request request, Duration timeout);
 
-    /** Adds a node. At the deadline the change is rolled back, or the node stays as a listener. */
+    /** Adds a node. At the deadline the change is rolled back, or the node stays as a learner. */
     MembershipReply add(MembersAdd.Request request, Duration timeout);
 
-    /** Makes a listener a voter. */
+    /** Makes a learner a voter. */
     MembershipReply promote(MembersPromote.Request request, Duration timeout);
 
     /** Removes a node; refused if fewer live voters than a quorum would remain. */
@@ -64,6 +64,6 @@ public interface ClusterAdmin {
     /** Continues a data group that has lost its majority for good, with what one node has. */
     ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout);
 
-    /** Makes nodes write checkpoints of what they have applied; failures are part of the reply. */
-    SnapshotCreate.Reply checkpoint(SnapshotCreate.Request request, Duration timeout);
+    /** Makes nodes write snapshots of what they have applied; failures are part of the reply. */
+    SnapshotCreate.Reply snapshot(SnapshotCreate.Request request, Duration timeout);
 }

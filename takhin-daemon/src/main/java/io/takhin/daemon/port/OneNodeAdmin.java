@@ -145,7 +145,7 @@ public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLev
     }
 
     @Override
-    public SnapshotCreate.Reply checkpoint(SnapshotCreate.Request request, Duration timeout) {
+    public SnapshotCreate.Reply snapshot(SnapshotCreate.Request request, Duration timeout) {
         throw TakhinException.of(ErrorCode.REFUSED, "this node runs without consensus: it has no Raft log to purge")
                 .withHint("make a backup with: takhin snapshot save FILE");
     }

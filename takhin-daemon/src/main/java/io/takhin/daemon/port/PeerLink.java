@@ -41,7 +41,7 @@ public interface PeerLink {
         }
 
         @Override
-        public CompletableFuture<ByteBuffer> ask(int node, Adapter adapter, ByteBuffer request) {
+        public CompletableFuture<ByteBuffer> call(int node, Adapter adapter, ByteBuffer request) {
             return CompletableFuture.failedFuture(new IOException("there is no node " + node));
         }
     };
@@ -60,5 +60,5 @@ public interface PeerLink {
      * Sends a request to another node, once. Completes within a timeout. Fails with an IOException if the node does not
      * answer; it may have received the request.
      */
-    CompletableFuture<ByteBuffer> ask(int node, Adapter adapter, ByteBuffer request);
+    CompletableFuture<ByteBuffer> call(int node, Adapter adapter, ByteBuffer request);
 }

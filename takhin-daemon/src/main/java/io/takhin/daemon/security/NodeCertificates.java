@@ -156,8 +156,8 @@ public final class NodeCertificates implements NodeTls {
                 && !isDue(known.identity.chain().getFirst(), now)) {
             return;
         }
-        var keys = ClusterAuthority.newKeys();
-        install(keys.getPrivate(), ClusterAuthority.issue(authority, name, hosts, keys.getPublic(), now, validity));
+        var keys = ClusterCa.newKeys();
+        install(keys.getPrivate(), ClusterCa.issue(authority, name, hosts, keys.getPublic(), now, validity));
         LOG.atInfo().addKeyValue("node", name.nodeId()).log("Issued a certificate");
     }
 

@@ -79,7 +79,7 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
                         NEVER,
                         options.cleanerInterval(),
                         producerExpiry,
-                        options.transactionTimeoutMax(),
+                        options.maxTransactionTimeout(),
                         options.cleanerBufferBytes(),
                         options.decompressedBytesMax(),
                         options.scrubBytesPerSecond()),

@@ -18,7 +18,7 @@ import io.takhin.daemon.port.security.AnonymousClients;
 import io.takhin.daemon.port.security.PasswordLogins;
 import io.takhin.daemon.security.AclAccess;
 import io.takhin.daemon.security.AuditLog;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.security.ScramPasswords;
 import io.takhin.daemon.storage.verify.DecompressedSize;
@@ -126,7 +126,7 @@ final class AdminSetup implements AutoCloseable {
                 logins,
                 audit,
                 Optional::empty,
-                new ClusterAuthority(certificates),
+                new ClusterCa(certificates),
                 new AnonymousClients(InstantSource.system()),
                 quotas,
                 InstantSource.system());

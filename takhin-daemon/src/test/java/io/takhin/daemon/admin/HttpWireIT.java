@@ -178,7 +178,7 @@ class HttpWireIT {
             var answer = exchange(refused);
             assertTrue(answer.startsWith("HTTP/1.1 403 "), () -> refused + " -> " + answer);
         }
-        for (var unknown : List.of("/page/", "/page/none.js", "/page/../PageFiles.class", "/page/PageFiles.class")) {
+        for (var unknown : List.of("/page/", "/page/none.js", "/page/../WebUiFiles.class", "/page/WebUiFiles.class")) {
             var answer = exchange(get(unknown, ""));
             assertTrue(answer.startsWith("HTTP/1.1 404 "), () -> unknown + " -> " + answer);
         }
@@ -208,7 +208,7 @@ class HttpWireIT {
         // Given
         var open = new ArrayList<Socket>();
         try {
-            for (int i = 0; i < AdminSetup.TIGHT.connectionsMax(); i++) {
+            for (int i = 0; i < AdminSetup.TIGHT.maxConnections(); i++) {
                 open.add(connect());
             }
 
@@ -231,7 +231,7 @@ class HttpWireIT {
         var watch = "POST /v1/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
         var open = new ArrayList<Socket>();
         try {
-            for (int i = 0; i < AdminSetup.TIGHT.connectionsMax() - 1; i++) {
+            for (int i = 0; i < AdminSetup.TIGHT.maxConnections() - 1; i++) {
                 open.add(connect());
                 send(open.getLast(), watch);
                 assertEquals('H', open.getLast().getInputStream().read());

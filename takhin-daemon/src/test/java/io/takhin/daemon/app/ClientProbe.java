@@ -28,7 +28,7 @@ import org.apache.kafka.common.utils.AppInfoParser;
  */
 public final class ClientProbe {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String bootstrap;
     private final String topic;
@@ -94,7 +94,7 @@ public final class ClientProbe {
 
     private static List<String> read(KafkaConsumer<String, String> consumer, int count) {
         var values = new ArrayList<String>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (values.size() < count && System.nanoTime() < deadline) {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
         }

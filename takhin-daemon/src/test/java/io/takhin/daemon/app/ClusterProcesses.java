@@ -34,7 +34,7 @@ final class ClusterProcesses implements AutoCloseable {
             new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "3", "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"));
 
     /** Long, because several tests may share the processors. */
-    static final Duration PATIENCE = Duration.ofMinutes(4);
+    static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(4);
 
     private static final Duration BRIEFLY = Duration.ofSeconds(3);
 
@@ -100,7 +100,7 @@ final class ClusterProcesses implements AutoCloseable {
     /** Waits until a node's process exits. */
     int exit(int id) throws InterruptedException {
         var process = nodes.process(id);
-        if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("node " + id + " did not end" + knowledge());
         }
         return process.exitValue();
@@ -137,7 +137,7 @@ final class ClusterProcesses implements AutoCloseable {
     /** Calls a method on a node; after a timeout, the failure describes the state of all nodes. */
     <Q extends Record, R extends Record> R call(int id, AdminMethod<Q, R> method, Q request) {
         try {
-            return call(id, method, request, PATIENCE);
+            return call(id, method, request, AWAIT_TIMEOUT);
         } catch (TakhinException e) {
             if (e.error().code() == ErrorCode.DEADLINE) {
                 e.addSuppressed(new AssertionError(method.name() + " was not answered" + knowledge()));
@@ -199,10 +199,10 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Waits for a condition. */
     void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("not within " + PATIENCE + ": " + what + knowledge());
+                throw new AssertionError("not within " + AWAIT_TIMEOUT + ": " + what + knowledge());
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
         }

@@ -1,6 +1,6 @@
 package io.takhin.daemon.app;
 
-import static io.takhin.common.admin.security.SecurityMethods.AUTHORITY_CREATE;
+import static io.takhin.common.admin.security.SecurityMethods.CA_CREATE;
 import static io.takhin.common.admin.security.SecurityMethods.NODE_TLS_REQUIRE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +14,7 @@ import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.security.AclAlter;
-import io.takhin.common.admin.security.AuthorityCreate;
+import io.takhin.common.admin.security.CaCreate;
 import io.takhin.common.admin.security.JoinTokenCreate;
 import io.takhin.common.admin.security.NodeTlsRequire;
 import io.takhin.common.admin.security.SecurityAuthorize;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClusterTlsIT {
 
-    private static final Duration PATIENCE = ClusterProcesses.PATIENCE;
+    private static final Duration AWAIT_TIMEOUT = ClusterProcesses.AWAIT_TIMEOUT;
 
     /** Node 3's metrics, forwarded by the node that is asked. */
     private static final AdminMethod<NodeMetrics.Request, NodeMetrics> METRICS_OF_3 = new AdminMethod<>(
@@ -126,8 +126,8 @@ class ClusterTlsIT {
                     new Endpoint(cluster.data(2).resolve("admin.sock").toString(), 0));
             var steps = new LinkedHashMap<String, Consumer<AdminClient>>();
             steps.put("permissions", ClusterTlsIT::allowAnonymousClients);
-            steps.put("certificates", to -> to.call(AUTHORITY_CREATE, new AuthorityCreate.Request(), PATIENCE));
-            steps.put("node-tls", to -> to.call(NODE_TLS_REQUIRE, new NodeTlsRequire.Request(), PATIENCE));
+            steps.put("certificates", to -> to.call(CA_CREATE, new CaCreate.Request(), AWAIT_TIMEOUT));
+            steps.put("node-tls", to -> to.call(NODE_TLS_REQUIRE, new NodeTlsRequire.Request(), AWAIT_TIMEOUT));
             steps.put("log", to -> authorize(to, Authorization.LOG));
             steps.put("enforce", to -> authorize(to, Authorization.ENFORCE));
             steps.put("open", to -> authorize(to, Authorization.OFF));
@@ -161,7 +161,8 @@ class ClusterTlsIT {
     }
 
     private static void authorize(AdminClient admin, Authorization authorization) {
-        admin.call(SecurityMethods.SECURITY_AUTHORIZE, new SecurityAuthorize.Request(authorization, false), PATIENCE);
+        admin.call(
+                SecurityMethods.SECURITY_AUTHORIZE, new SecurityAuthorize.Request(authorization, false), AWAIT_TIMEOUT);
     }
 
     private static void allowAnonymousClients(AdminClient admin) {
@@ -175,7 +176,7 @@ class ClusterTlsIT {
                         type == Acl.ResourceType.TOPIC ? NumberedClients.TOPIC : Acl.CLUSTER_NAME,
                         Acl.ANY))
                 .toList();
-        admin.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(acls, List.of(), false), PATIENCE);
+        admin.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(acls, List.of(), false), AWAIT_TIMEOUT);
     }
 
     private Path secret(String name, String text) throws IOException {

@@ -102,7 +102,7 @@ class ConversionIT {
         assertEquals(before.clusterId(), dryRun.clusterId());
 
         // When
-        assertEquals(InitMain.KILLED, convert(data, raft, "CHECKPOINTS_WRITTEN"));
+        assertEquals(InitMain.KILLED, convert(data, raft, "SNAPSHOTS_WRITTEN"));
         // Then it is as before, also with the configuration that packages install.
         try (var daemon = ServeProcess.start(data, Map.of("TAKHIN_RAFT_INITIAL_VOTERS", "1@" + raft))) {
             assertFalse(consensus(daemon));

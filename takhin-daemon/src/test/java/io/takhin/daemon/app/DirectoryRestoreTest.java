@@ -23,9 +23,9 @@ import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.port.Records;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
-import io.takhin.raft.checkpoint.CheckpointDirectory;
+import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.testing.SmallDisks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -109,7 +109,7 @@ class DirectoryRestoreTest {
         var certificates = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
         assertTrue(certificates.required());
         assertTrue(certificates.context().isPresent());
-        assertFalse(certificates.accept(ClusterAuthority.create(restored.clusterId(), Instant.now())));
+        assertFalse(certificates.accept(ClusterCa.create(restored.clusterId(), Instant.now())));
         assertTrue(Files.exists(directory.resolve("access-enforced")));
     }
 
@@ -215,7 +215,7 @@ class DirectoryRestoreTest {
     private DataGroupImage image(String group) {
         try {
             var checkpoints =
-                    new CheckpointDirectory(directory.resolve("checkpoint").resolve(group));
+                    new SnapshotDirectory(directory.resolve("checkpoint").resolve(group));
             return DataGroup.imageOf(checkpoints.newest().orElseThrow().body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

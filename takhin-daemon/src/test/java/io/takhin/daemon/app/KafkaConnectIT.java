@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class KafkaConnectIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -89,7 +89,7 @@ class KafkaConnectIT {
         try {
             put(herder, "source", FileStreamSourceConnector.class, Map.of("topic", "lines", "file", in.toString()));
             put(herder, "sink", FileStreamSinkConnector.class, Map.of("topics", "lines", "file", out.toString()));
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
             while (!Files.exists(out) || Files.readAllLines(out).size() < lines) {
                 if (System.nanoTime() > deadline) {
                     throw new AssertionError(
@@ -114,6 +114,6 @@ class KafkaConnectIT {
                 created.completeExceptionally(failure);
             }
         });
-        created.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        created.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Configured limits cause Kafka's own errors in clients. */
 class KafkaLimitsIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
     @TempDir
@@ -62,23 +62,23 @@ class KafkaLimitsIT {
                 Map.of(
                         "TAKHIN_TOPICS_AUTO_CREATE",
                         "true",
-                        "TAKHIN_GROUPS_SIZE_MAX",
+                        "TAKHIN_GROUPS_MAX_SIZE",
                         "1",
-                        "TAKHIN_GROUPS_SESSION_TIMEOUT_MIN",
+                        "TAKHIN_GROUPS_MIN_SESSION_TIMEOUT",
                         "2s",
-                        "TAKHIN_GROUPS_SESSION_TIMEOUT_MAX",
+                        "TAKHIN_GROUPS_MAX_SESSION_TIMEOUT",
                         "7s",
                         "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY",
                         "0s",
-                        "TAKHIN_GROUPS_OFFSET_METADATA_BYTES_MAX",
+                        "TAKHIN_GROUPS_MAX_OFFSET_METADATA_BYTES",
                         "8B",
-                        "TAKHIN_STORAGE_TRANSACTION_TIMEOUT_MAX",
+                        "TAKHIN_STORAGE_MAX_TRANSACTION_TIMEOUT",
                         "5s",
-                        "TAKHIN_KAFKA_FETCH_BYTES_MAX",
+                        "TAKHIN_KAFKA_MAX_FETCH_BYTES",
                         "16KiB",
-                        "TAKHIN_KAFKA_CREATE_PARTITIONS_MAX",
+                        "TAKHIN_KAFKA_MAX_CREATE_PARTITIONS",
                         "10",
-                        "TAKHIN_KAFKA_DESCRIBE_PARTITIONS_MAX",
+                        "TAKHIN_KAFKA_MAX_DESCRIBE_PARTITIONS",
                         "2"));
         try (var producer = producer(Map.of())) {
             producer.send(new ProducerRecord<>("t", 0, "k", "v")).get();
@@ -114,7 +114,7 @@ class KafkaLimitsIT {
     }
 
     private static void readOne(KafkaConsumer<String, String> consumer) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (consumer.poll(Duration.ofMillis(200)).isEmpty()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("nothing was read in time");
@@ -311,7 +311,7 @@ class KafkaLimitsIT {
             var first = ConsumerRecords.<String, String>empty();
 
             // When
-            for (long end = System.nanoTime() + PATIENCE.toNanos(); first.isEmpty() && System.nanoTime() < end; ) {
+            for (long end = System.nanoTime() + AWAIT_TIMEOUT.toNanos(); first.isEmpty() && System.nanoTime() < end; ) {
                 first = consumer.poll(Duration.ofMillis(200));
             }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class KafkaStreamsIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     private Path directory;
@@ -102,7 +102,7 @@ class KafkaStreamsIT {
         var counts = new HashMap<String, Long>();
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new LongDeserializer())) {
             consumer.subscribe(List.of("counts"));
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
             while (counts.values().stream().mapToLong(Long::longValue).sum() < total && System.nanoTime() < deadline) {
                 consumer.poll(Duration.ofMillis(200)).forEach(record -> counts.put(record.key(), record.value()));
             }

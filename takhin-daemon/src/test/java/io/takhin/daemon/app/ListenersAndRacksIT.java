@@ -252,9 +252,9 @@ class ListenersAndRacksIT {
         return read(consumer, wanted, Duration.ofSeconds(60));
     }
 
-    private static List<String> read(KafkaConsumer<String, String> consumer, int wanted, Duration patience) {
+    private static List<String> read(KafkaConsumer<String, String> consumer, int wanted, Duration timeout) {
         var read = new ArrayList<String>();
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (read.size() < wanted && System.nanoTime() < deadline) {
             consumer.poll(Duration.ofMillis(200)).forEach(each -> read.add(each.value()));
         }

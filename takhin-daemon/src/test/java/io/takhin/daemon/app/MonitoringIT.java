@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.SnapshotCreate;
-import io.takhin.common.admin.security.AuthorityCreate;
+import io.takhin.common.admin.security.CaCreate;
 import io.takhin.common.admin.security.SecurityMethods;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ class MonitoringIT {
                 var trouble = new NodeTrouble(cluster)) {
             // Given
             trouble.start();
-            cluster.call(1, SecurityMethods.AUTHORITY_CREATE, new AuthorityCreate.Request());
+            cluster.call(1, SecurityMethods.CA_CREATE, new CaCreate.Request());
             var nodes = List.of(cluster.admin(1), cluster.admin(2), cluster.admin(3));
             var rules = Files.readString(SHIPPED.resolve("takhin-alerts.yaml"));
             try (var prometheus = PrometheusProcess.start(directory, nodes, atOnce(rules))) {

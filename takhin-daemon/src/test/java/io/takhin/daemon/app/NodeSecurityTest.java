@@ -99,7 +99,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void anOlderCheckpointDoesNotEndTheEnforcementOfPermissions() throws IOException {
+    void anOlderSnapshotDoesNotEndTheEnforcementOfPermissions() throws IOException {
         // Given
         try (var security = start()) {
             security.current(ENFORCING, () -> {});

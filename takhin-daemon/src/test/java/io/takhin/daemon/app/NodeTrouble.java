@@ -52,7 +52,7 @@ final class NodeTrouble implements AutoCloseable {
      */
     void start() throws IOException {
         cluster.set("TAKHIN_SECURITY_CERTIFICATE_VALIDITY", "10d");
-        cluster.set("TAKHIN_KAFKA_CONNECTIONS_MAX", String.valueOf(CONNECTIONS_MAX));
+        cluster.set("TAKHIN_KAFKA_MAX_CONNECTIONS", String.valueOf(CONNECTIONS_MAX));
         cluster.startAgain(1, 1, 2, 3);
         cluster.startAgain(3, 1, 2, 3);
         cluster.set("TAKHIN_STORAGE_FREE_SPACE_RESERVE", "1000TiB");
@@ -104,8 +104,8 @@ final class NodeTrouble implements AutoCloseable {
         var request = new ConsumeRequest(List.of("orders"), List.of(), OffsetSpec.START, OffsetSpec.END, false, false);
         try (var client = new HttpAdminClient(List.of(Endpoint.parse(cluster.admin(1))))) {
             cluster.await("node 1 repairs a replica", () -> {
-                try (var stream = client.consume(request, ClusterProcesses.PATIENCE)) {
-                    stream.next(ClusterProcesses.PATIENCE);
+                try (var stream = client.consume(request, ClusterProcesses.AWAIT_TIMEOUT)) {
+                    stream.next(ClusterProcesses.AWAIT_TIMEOUT);
                 } catch (TakhinException offline) {
                     // Until it is repaired.
                 }

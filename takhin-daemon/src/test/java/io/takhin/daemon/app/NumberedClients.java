@@ -85,7 +85,7 @@ final class NumberedClients implements AutoCloseable {
     /** Waits until some hundred more numbers were sent and read. */
     void awaitProgress() {
         int wanted = sent.get() + STEP;
-        long deadline = System.nanoTime() + ClusterProcesses.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + ClusterProcesses.AWAIT_TIMEOUT.toNanos();
         while (read.get() < wanted) {
             check();
             assertTrue(System.nanoTime() - deadline < 0, read + " of " + wanted + " numbers read");

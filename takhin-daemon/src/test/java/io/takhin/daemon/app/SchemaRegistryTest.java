@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.common.config.PageConfig;
+import io.takhin.common.config.WebUiConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -21,15 +21,15 @@ class SchemaRegistryTest {
     private Path directory;
 
     private static String refusal(String address, String login) {
-        var refusal = assertThrows(TakhinException.class, () -> SchemaRegistry.of(new PageConfig(address, login)));
+        var refusal = assertThrows(TakhinException.class, () -> SchemaRegistry.of(new WebUiConfig(address, login)));
         assertEquals(ErrorCode.USAGE, refusal.error().code());
         return refusal.error().message();
     }
 
     @Test
     void refusesOtherAddressesThanHttpAndALoginInThem() {
-        assertTrue(SchemaRegistry.of(new PageConfig("", "")).isEmpty());
-        assertTrue(SchemaRegistry.of(new PageConfig("https://registry:8081/path", ""))
+        assertTrue(SchemaRegistry.of(new WebUiConfig("", "")).isEmpty());
+        assertTrue(SchemaRegistry.of(new WebUiConfig("https://registry:8081/path", ""))
                 .isPresent());
         for (var address :
                 new String[] {"registry:8081", "file:///etc/passwd", "http://", "http://u:secret@r", "a b"}) {
@@ -49,11 +49,11 @@ class SchemaRegistryTest {
 
         // Then
         assertTrue(shared.contains("chmod 600"), shared);
-        assertTrue(SchemaRegistry.of(new PageConfig("http://registry", file.toString()))
+        assertTrue(SchemaRegistry.of(new WebUiConfig("http://registry", file.toString()))
                 .isPresent());
         Files.writeString(file, "secret");
         assertEquals(
-                "page.schemaRegistryLoginFile: " + file + " must contain USER:PASSWORD",
+                "ui.schemaRegistryLoginFile: " + file + " must contain USER:PASSWORD",
                 refusal("http://registry", file.toString()));
     }
 }

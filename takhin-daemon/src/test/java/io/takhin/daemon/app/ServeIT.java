@@ -220,9 +220,9 @@ class ServeIT {
         Files.setPosixFilePermissions(login, PosixFilePermissions.fromString("rw-------"));
         var registry = registry();
         var page = Map.of(
-                "TAKHIN_PAGE_SCHEMA_REGISTRY",
+                "TAKHIN_UI_SCHEMA_REGISTRY",
                 "http://127.0.0.1:" + registry.getAddress().getPort(),
-                "TAKHIN_PAGE_SCHEMA_REGISTRY_LOGIN_FILE",
+                "TAKHIN_UI_SCHEMA_REGISTRY_LOGIN_FILE",
                 login.toString());
         try (var daemon = ServeProcess.start(directory.resolve("data"), page);
                 var client = daemon.client()) {

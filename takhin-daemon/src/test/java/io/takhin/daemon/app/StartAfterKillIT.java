@@ -7,7 +7,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.file.DurableFiles;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node of a cluster that was killed replays what came after its last checkpoint. */
+/** A node of a cluster that was killed replays what came after its last snapshot. */
 @Tag("long")
 class StartAfterKillIT {
 
@@ -66,24 +66,24 @@ class StartAfterKillIT {
             assertEquals(Set.of(), strays(cluster));
             assertEquals(
                     2,
-                    cluster.log(1).split("Using the stored metadata, which matches the checkpoint", -1).length,
+                    cluster.log(1).split("Using the stored metadata, which matches the snapshot", -1).length,
                     "after the clean shutdown alone");
         }
     }
 
     @Test
-    void aNodeWhoseCheckpointIsOfANewerReleaseAnswersWithTheReasonAndTheFix() throws Exception {
+    void aNodeWhoseSnapshotIsOfANewerReleaseAnswersWithTheReasonAndTheFix() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 1)) {
             // Given
             cluster.startVoters(1);
             cluster.terminate(1);
-            var checkpoints = cluster.data(1).resolve("checkpoint").resolve("metadata");
-            for (var name : names(checkpoints)) {
-                var file = checkpoints.resolve(name);
-                var before = Checkpoint.read(Files.readAllBytes(file));
+            var snapshots = cluster.data(1).resolve("checkpoint").resolve("metadata");
+            for (var name : names(snapshots)) {
+                var file = snapshots.resolve(name);
+                var before = Snapshot.read(Files.readAllBytes(file));
                 var body = new String(before.body(), StandardCharsets.UTF_8);
                 var raised = body.replaceFirst("\"featureLevel\":\\d+", "\"featureLevel\":99");
-                Files.write(file, new Checkpoint(before.at(), raised.getBytes(StandardCharsets.UTF_8)).toBytes());
+                Files.write(file, new Snapshot(before.at(), raised.getBytes(StandardCharsets.UTF_8)).toBytes());
             }
 
             // When

@@ -126,7 +126,7 @@ class WipedVoterIT {
                     .map(value -> producer.send(new ProducerRecord<>(TOPIC, 0, "k", value)))
                     .toList();
             for (var one : sent) {
-                one.get(ClusterProcesses.PATIENCE.toSeconds(), java.util.concurrent.TimeUnit.SECONDS);
+                one.get(ClusterProcesses.AWAIT_TIMEOUT.toSeconds(), java.util.concurrent.TimeUnit.SECONDS);
             }
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
             throw new AssertionError("not acknowledged", e);

@@ -61,7 +61,7 @@ public final class Chromium implements AutoCloseable {
     /** Chromium writes the port and the path of its socket to a file. */
     private static URI address(Path directory, Process process) throws IOException {
         var file = directory.resolve("DevToolsActivePort");
-        long deadline = System.nanoTime() + DevTools.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + DevTools.AWAIT_TIMEOUT.toNanos();
         while (process.isAlive() && System.nanoTime() - deadline < 0) {
             var lines = Files.exists(file) ? Files.readAllLines(file) : List.<String>of();
             if (lines.size() > 1) {

@@ -20,12 +20,12 @@ import java.util.function.BiConsumer;
 
 /**
  * A connection to a browser by the DevTools protocol: commands with replies, and events of sessions, each of which is
- * connected to one tab. Thread-safe; waits at most {@link #PATIENCE} for a reply.
+ * connected to one tab. Thread-safe; waits at most {@link #AWAIT_TIMEOUT} for a reply.
  */
 final class DevTools implements WebSocket.Listener, AutoCloseable {
 
     /** Long, because several tests may share the processors. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -81,11 +81,11 @@ final class DevTools implements WebSocket.Listener, AutoCloseable {
 
     private static <T> T within(CompletableFuture<T> result, String what) {
         try {
-            return result.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return result.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IllegalStateException(what + " failed: " + e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("timed out after " + PATIENCE + " waiting for " + what, e);
+            throw new IllegalStateException("timed out after " + AWAIT_TIMEOUT + " waiting for " + what, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for " + what, e);

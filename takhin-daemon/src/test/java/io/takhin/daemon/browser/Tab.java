@@ -83,10 +83,10 @@ public final class Tab implements AutoCloseable {
 
     /** Waits until an expression is true. A document that is being replaced has no true expressions. */
     public void await(String expression) {
-        long deadline = System.nanoTime() + DevTools.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + DevTools.AWAIT_TIMEOUT.toNanos();
         while (!isTrue(expression)) {
             if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("timed out after " + DevTools.PATIENCE + " waiting for " + expression
+                throw new AssertionError("timed out after " + DevTools.AWAIT_TIMEOUT + " waiting for " + expression
                         + "\nincidents: " + incidents.take() + "\npage at "
                         + evaluate("location.href + '\\n' + document.body.innerText")
                                 .asText());
@@ -107,10 +107,10 @@ public final class Tab implements AutoCloseable {
 
     /** Waits until something has gone wrong since the last call of {@link #incidents}. Browsers report it later. */
     public void awaitIncident() {
-        long deadline = System.nanoTime() + DevTools.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + DevTools.AWAIT_TIMEOUT.toNanos();
         while (incidents.take().isEmpty()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("no incident within " + DevTools.PATIENCE);
+                throw new AssertionError("no incident within " + DevTools.AWAIT_TIMEOUT);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }

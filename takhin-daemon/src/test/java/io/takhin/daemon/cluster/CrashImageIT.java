@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node starts with the files of a killed process, whose logs are ahead of the newest checkpoint. */
+/** A node starts with the files of a killed process, whose logs are ahead of the newest snapshot. */
 class CrashImageIT {
 
     private static final int PARTITIONS = 3;
@@ -36,7 +36,8 @@ class CrashImageIT {
         var voters = Map.of(1, RaftFixture.freeAddress());
         var faults = new RecordedFaults();
         var data = directory.resolve("data");
-        var options = RaftFixture.withTuning(RaftFixture.options(1, data, 2, voters), RaftFixture.oftenCheckpointed());
+        var options =
+                RaftFixture.withTuning(RaftFixture.options(1, data, 2, voters), RaftFixture.withFrequentSnapshots());
         var node = RaftFixture.open(options, faults);
         int[] next = new int[PARTITIONS];
         try {
@@ -44,7 +45,9 @@ class CrashImageIT {
                 // Given
                 var running = node;
                 RaftFixture.await(
-                        "ready", RaftCluster.PATIENCE, () -> running.cluster().ready());
+                        "ready",
+                        RaftCluster.AWAIT_TIMEOUT,
+                        () -> running.cluster().ready());
                 var topic = round == 0
                         ? done(running.createTopic(
                                 new NewTopic("orders", PARTITIONS, 1, Map.of()), ChangeOptions.DEFAULT))
@@ -67,7 +70,7 @@ class CrashImageIT {
                 var restarted = node;
                 RaftFixture.await(
                         "ready again",
-                        RaftCluster.PATIENCE,
+                        RaftCluster.AWAIT_TIMEOUT,
                         () -> restarted.cluster().ready());
 
                 // Then
@@ -92,7 +95,7 @@ class CrashImageIT {
         return all;
     }
 
-    /** Copies the files of an idle running node; starts again if a checkpoint is deleted meanwhile. */
+    /** Copies the files of an idle running node; starts again if a snapshot is deleted meanwhile. */
     private static void copy(Path from, Path to) throws IOException {
         for (int attempt = 0; ; attempt++) {
             try {

@@ -200,19 +200,19 @@ class DataGroupTest {
         append(leader, 3, Records.batchAt(5, "two"));
         append(leader, 4, Records.batchAt(5, "three"));
         append(leader, 5, TOPIC.partition(1), Records.batchAt(5, "other"));
-        var checkpoint = leader.capture().body();
+        var snapshot = leader.capture().body();
         RaftGroupMachine.Source dying = new RaftGroupMachine.Source() {
             private int answers;
 
             @Override
-            public byte[] ask(byte[] question) throws IOException {
+            public byte[] query(byte[] query) throws IOException {
                 if (answers++ >= 2) {
                     throw new IOException("gone");
                 }
-                return leader.answer(ByteBuffer.wrap(question));
+                return leader.answer(ByteBuffer.wrap(query));
             }
         };
-        assertThrows(IOException.class, () -> follower.install(5, checkpoint, dying, 0));
+        assertThrows(IOException.class, () -> follower.install(5, snapshot, dying, 0));
 
         // When: a new leader sends the entries themselves
         follower.abandonInstall();
@@ -237,7 +237,7 @@ class DataGroupTest {
         append(leader, 4, Records.idempotent(7, 0, 2, "three"));
 
         // When
-        follower.install(4, leader.capture().body(), question -> leader.answer(ByteBuffer.wrap(question)), 0);
+        follower.install(4, leader.capture().body(), query -> leader.answer(ByteBuffer.wrap(query)), 0);
 
         // Then
         assertArrayEquals(bytes("leader"), bytes("follower"));
@@ -257,7 +257,7 @@ class DataGroupTest {
         command(leader, 4, new DataCommand.Trim(TOPIC.id(), 0, 2));
 
         // When
-        follower.install(4, leader.capture().body(), question -> leader.answer(ByteBuffer.wrap(question)), 0);
+        follower.install(4, leader.capture().body(), query -> leader.answer(ByteBuffer.wrap(query)), 0);
 
         // Then
         assertArrayEquals(bytes("leader"), bytes("follower"));
@@ -265,7 +265,7 @@ class DataGroupTest {
     }
 
     @Test
-    void copiesACheckpointWhoseTopicTheLeaderHasDroppedSince() throws IOException {
+    void copiesASnapshotWhoseTopicTheLeaderHasDroppedSince() throws IOException {
         // Given
         var leader = replica("leader");
         var follower = replica("follower");
@@ -276,7 +276,7 @@ class DataGroupTest {
         leader.capture().durable();
 
         // When
-        follower.install(2, lent, question -> leader.answer(ByteBuffer.wrap(question)), 0);
+        follower.install(2, lent, query -> leader.answer(ByteBuffer.wrap(query)), 0);
         command(follower, 3, new DataCommand.DropTopic(TOPIC.id(), 9));
         var late = append(follower, 4, Records.batchAt(5, "two"));
 

@@ -32,7 +32,7 @@ class DiskFaultsIT {
     private static final long SEED = Long.getLong("takhin.seed", 42);
     private static final int FAULTS = Integer.getInteger("takhin.faults", 3);
     private static final int DISK_MIB = 192;
-    private static final Duration PATIENCE = Duration.ofSeconds(150);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(150);
 
     /** A leader opens a new connection, and sends its entries again, after a shorter silence. */
     private static final Duration HANG = Duration.ofSeconds(14);
@@ -60,7 +60,7 @@ class DiskFaultsIT {
                 } else {
                     losePower(nodes, disks, affected);
                 }
-                nodes.awaitProgress("seed " + SEED + ", fault " + fault + " on " + affected, PATIENCE);
+                nodes.awaitProgress("seed " + SEED + ", fault " + fault + " on " + affected, AWAIT_TIMEOUT);
             }
             nodes.end();
 

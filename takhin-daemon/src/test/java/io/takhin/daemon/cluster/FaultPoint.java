@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <pre>
  * CALL before|after N        the Nth call of a partition log's or the store's method since the node was ready;
- *                            copy and installed are those appends and flushes that bring a leader's checkpoint here,
+ *                            copy and installed are those appends and flushes that bring a leader's snapshot here,
  *                            counted from the start
- * checkpoint created SUFFIX  a file of a data group's checkpoints, as soon as the system tells of it
+ * checkpoint created SUFFIX a file of a data group's snapshots, as soon as the system tells of it
  * raft deleted|created PREFIX a file of a data group's Raft log, likewise
  * </pre>
  */
@@ -52,7 +52,7 @@ final class FaultPoint {
         return words.length == 3 ? new FaultPoint(words[0], words[1], words[2]) : new FaultPoint("", "", "");
     }
 
-    /** Whether the point is within the copy of a leader's checkpoint. */
+    /** Whether the point is within the copy of a leader's snapshot. */
     static boolean isTransfer(String point) {
         return point.startsWith("startAt") || point.startsWith("copy") || point.startsWith("installed");
     }

@@ -26,7 +26,7 @@ class FaultPointIT {
     private static final int STARTS = 3;
 
     /**
-     * Steps of the checkpoint and the purge of the Raft log; copying a checkpoint to a follower takes too long for the
+     * Steps of the snapshot and the purge of the Raft log; copying a snapshot to a follower takes too long for the
      * build.
      */
     private static final List<String> SOME = List.of("checkpoint created .tmp", "raft deleted log_");
@@ -104,7 +104,7 @@ class FaultPointIT {
 
     /**
      * Runs the victim until it reaches a point. Ratis 3.3.0 can stop a group while the leader repeatedly notifies it of
-     * a checkpoint: each time it briefly drops the group's configuration (SnapshotInstallationHandler), and an election
+     * a snapshot: each time it briefly drops the group's configuration (SnapshotInstallationHandler), and an election
      * that starts at that moment finds none. The process then ends and is restarted by its supervisor.
      */
     private static void reach(NodeProcesses nodes, String point) throws Exception {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Feature levels in a cluster. */
 class FeatureLevelIT {
 
-    private static final Duration TIMEOUT = RaftCluster.PATIENCE;
+    private static final Duration TIMEOUT = RaftCluster.AWAIT_TIMEOUT;
 
     @TempDir
     Path directory;

@@ -37,7 +37,7 @@ class FullDiskIT {
 
             // When
             cluster.freeBytes(RaftCluster.RESERVE_BYTES - 1);
-            RaftFixture.await("records are refused", RaftCluster.PATIENCE, () -> isFull(cluster, partition));
+            RaftFixture.await("records are refused", RaftCluster.AWAIT_TIMEOUT, () -> isFull(cluster, partition));
 
             // Then: on each node, the leader and those that forward to it
             int leader = cluster.leader(partition);
@@ -59,7 +59,7 @@ class FullDiskIT {
             for (var node : cluster.nodes().values()) {
                 RaftFixture.await(
                         "records are accepted",
-                        RaftCluster.PATIENCE,
+                        RaftCluster.AWAIT_TIMEOUT,
                         () -> probe(node, partition) instanceof Outcome.Done<?>);
             }
 

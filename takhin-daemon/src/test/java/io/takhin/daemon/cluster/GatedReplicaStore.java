@@ -22,7 +22,7 @@ final class GatedReplicaStore implements AutoCloseable {
 
     /** Waits until an append is blocked. */
     void awaitArrival() throws InterruptedException {
-        if (!arrived.await(RaftCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!arrived.await(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("no append came to the gate");
         }
     }
@@ -37,7 +37,7 @@ final class GatedReplicaStore implements AutoCloseable {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, args) -> {
             if (method.getName().equals("appendCommitted")) {
                 arrived.countDown();
-                if (!gate.await(RaftCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+                if (!gate.await(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                     throw new AssertionError("the gate was not opened");
                 }
             }

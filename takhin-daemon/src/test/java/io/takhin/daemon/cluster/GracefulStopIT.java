@@ -31,7 +31,7 @@ class GracefulStopIT {
 
     @Test
     void allEndSoonWhenTheyStopAtOnce() throws Exception {
-        var cluster = RaftCluster.start(directory, 3, GROUPS, RaftFixture.oftenCheckpointed());
+        var cluster = RaftCluster.start(directory, 3, GROUPS, RaftFixture.withFrequentSnapshots());
         var topic =
                 done(cluster.node(1).createTopic(new NewTopic("orders", GROUPS, 3, Map.of()), ChangeOptions.DEFAULT));
         var value = "v".repeat(700_000);

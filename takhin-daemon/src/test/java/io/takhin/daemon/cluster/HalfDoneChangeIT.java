@@ -31,7 +31,7 @@ class HalfDoneChangeIT {
         try (var cluster = RaftCluster.start(directory, 3, GROUPS)) {
             // Given: every voter is to get all groups
             var stop = MetadataGroup.toBytes(new MetadataCommand.Balance(false, List.of()));
-            Records.done(metadata(cluster).client().command(stop, RaftCluster.PATIENCE));
+            Records.done(metadata(cluster).client().command(stop, RaftCluster.AWAIT_TIMEOUT));
             var before = cluster.membership();
             var newcomer = cluster.startNewcomer(4);
             var after = before.withVoter(newcomer);
@@ -41,12 +41,13 @@ class HalfDoneChangeIT {
             // When
             var change = new MembershipChange("one", "add-voter 4", List.of(after), 0, before, before, false, 0);
             var start = MetadataGroup.toBytes(new MetadataCommand.StartChange(change, ""));
-            Records.done(cluster.node(1).localRaftGroups().metadata().client().command(start, RaftCluster.PATIENCE));
+            Records.done(
+                    cluster.node(1).localRaftGroups().metadata().client().command(start, RaftCluster.AWAIT_TIMEOUT));
 
             // Then
             RaftFixture.await(
                     "its end",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> control(cluster).last().equals(change.id()));
             assertFalse(control(cluster).lastFailed());
             assertEquals(List.of(3, 3, 3), followers(cluster));
@@ -58,7 +59,7 @@ class HalfDoneChangeIT {
     }
 
     private static void transfer(RaftCluster cluster, NodeAddress to) throws IOException {
-        metadata(cluster).transferLeadership(leader(cluster), to.id(), RaftCluster.PATIENCE);
+        metadata(cluster).transferLeadership(leader(cluster), to.id(), RaftCluster.AWAIT_TIMEOUT);
     }
 
     private static RaftGroupMember<?> metadata(RaftCluster cluster) {

@@ -57,7 +57,7 @@ class HandOverIT {
                 var appended = append(cluster.node(next), partition).get();
                 // Then: unless the nodes were too slow, and there was another election
                 if (epoch(cluster, partition) == epoch + 1) {
-                    moved.get(RaftCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    moved.get(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                     assertEquals(Reason.NOT_LEADER, refusal.reason());
                     assertEquals(next, named);
                     done(appended);
@@ -82,7 +82,7 @@ class HandOverIT {
                 do {
                     var place = done(bystander.replicas(partition));
                     if (place.leader().isEmpty()) {
-                        bystander.elected().get(RaftCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        bystander.elected().get(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                         place = done(bystander.replicas(partition));
                     }
                     // Then
@@ -122,7 +122,7 @@ class HandOverIT {
             var leader = next;
             RaftFixture.await(
                     "any sequence number is taken later",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> append(leader, partition, idempotent(expired, 0, 7, "x"))
                                     .join()
                             instanceof Outcome.Done<Appended>);
@@ -174,7 +174,7 @@ class HandOverIT {
     /** The leader that a node names. It names none for the moment in which it votes. */
     private static int named(RaftBackend node, PartitionId partition) {
         var leader = new AtomicReference<>(OptionalInt.empty());
-        RaftFixture.await("a leader", RaftCluster.PATIENCE, () -> {
+        RaftFixture.await("a leader", RaftCluster.AWAIT_TIMEOUT, () -> {
             leader.set(done(node.status(partition)).leader());
             return leader.get().isPresent();
         });
@@ -199,7 +199,7 @@ class HandOverIT {
                 .values()
                 .forEach(node -> RaftFixture.await(
                         "all are seen",
-                        RaftCluster.PATIENCE,
+                        RaftCluster.AWAIT_TIMEOUT,
                         () -> node.cluster().nodes().size() == 3
                                 && node.cluster().nodes().stream().allMatch(ClusterView.Node::alive)));
         return topic.partition(0);
@@ -209,7 +209,7 @@ class HandOverIT {
     private static CompletableFuture<LeaderTransfer.Reply> transfer(RaftBackend leader, int to) {
         return CompletableFuture.supplyAsync(
                 () -> leader.admin()
-                        .transfer(new LeaderTransfer.Request(String.valueOf(to), false), RaftCluster.PATIENCE),
+                        .transfer(new LeaderTransfer.Request(String.valueOf(to), false), RaftCluster.AWAIT_TIMEOUT),
                 task -> Thread.ofPlatform().name("transfer").start(task));
     }
 
@@ -217,7 +217,7 @@ class HandOverIT {
             throws Exception {
         while (true) {
             boolean last = moved.isDone();
-            if (append(leader, partition).get(RaftCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+            if (append(leader, partition).get(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     instanceof Outcome.Rejected<Appended>(var refusal)) {
                 return refusal;
             }

@@ -73,7 +73,7 @@ class HostileEntriesIT {
             // Then
             RaftFixture.await(
                     "the topic that can't be opened is offline on all nodes",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> cluster.nodes().values().stream()
                             .allMatch(node -> node.offlineReplicas().size() == 1));
             assertEquals(6, cluster.faults().skipped().size(), "two skipped entries on each node");
@@ -174,7 +174,7 @@ class HostileEntriesIT {
     private static int leader(RaftCluster cluster, Attack attack) {
         RaftFixture.await(
                 "a leader that all nodes know",
-                RaftCluster.PATIENCE,
+                RaftCluster.AWAIT_TIMEOUT,
                 () -> cluster.nodes().values().stream()
                                         .map(node -> attack.group.apply(node).leader())
                                         .distinct()
@@ -190,7 +190,7 @@ class HostileEntriesIT {
             written.add(written.size() + "=value");
         }
         for (var node : cluster.nodes().values()) {
-            RaftFixture.await("the records", RaftCluster.PATIENCE, () -> written.equals(valuesFrom(node, good)));
+            RaftFixture.await("the records", RaftCluster.AWAIT_TIMEOUT, () -> written.equals(valuesFrom(node, good)));
         }
     }
 

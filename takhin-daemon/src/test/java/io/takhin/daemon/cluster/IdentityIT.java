@@ -91,7 +91,7 @@ class IdentityIT {
     private static void awaitAddress(int id, String address) {
         RaftFixture.await(
                 "all Raft configurations have node " + id + " at " + address,
-                RaftCluster.PATIENCE,
+                RaftCluster.AWAIT_TIMEOUT,
                 () -> cluster.nodes().values().stream().allMatch(node -> hasAddress(node, id, address)));
     }
 
@@ -160,7 +160,8 @@ class IdentityIT {
         append();
         append();
         awaitInSync();
-        RaftFixture.await("the others know how far node 3 is", RaftCluster.PATIENCE, () -> isKnown(1) && isKnown(2));
+        RaftFixture.await(
+                "the others know how far node 3 is", RaftCluster.AWAIT_TIMEOUT, () -> isKnown(1) && isKnown(2));
         cluster.stop(3);
 
         // When
@@ -186,11 +187,11 @@ class IdentityIT {
     private static void assertRefused(RaftBackend node, String reason) {
         RaftFixture.await(
                 "node 1 tells: " + reason,
-                RaftCluster.PATIENCE,
+                RaftCluster.AWAIT_TIMEOUT,
                 () -> problems(1).contains(reason));
         RaftFixture.await(
                 "node 3 tells: " + reason,
-                RaftCluster.PATIENCE,
+                RaftCluster.AWAIT_TIMEOUT,
                 () -> problems(node).contains(reason));
         assertFalse(node.cluster().ready());
         append();
@@ -210,7 +211,7 @@ class IdentityIT {
     private static void append() {
         RaftFixture.await(
                 "records are taken",
-                RaftCluster.PATIENCE,
+                RaftCluster.AWAIT_TIMEOUT,
                 () -> cluster.node(1)
                                 .append(partition, durable(batch("record")))
                                 .join()
@@ -232,7 +233,7 @@ class IdentityIT {
         append();
         RaftFixture.await(
                 "all replicas in sync",
-                RaftCluster.PATIENCE,
+                RaftCluster.AWAIT_TIMEOUT,
                 () -> cluster.nodes().values().stream()
                         .allMatch(node -> node.status(partition) instanceof Outcome.Done<PartitionStatus>(var status)
                                 && status.inSync().size() == 3));

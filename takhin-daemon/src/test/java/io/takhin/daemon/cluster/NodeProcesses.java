@@ -29,7 +29,7 @@ final class NodeProcesses implements AutoCloseable {
 
     static final List<Integer> IDS = List.of(1, 2, 3);
 
-    private static final long PATIENCE_S = 150;
+    private static final long AWAIT_TIMEOUT_S = 150;
 
     private final Path directory;
     private final Map<Integer, String> voters = new TreeMap<>();
@@ -47,7 +47,7 @@ final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** The content of the nodes' checkpoints. */
+    /** The content of the nodes' snapshots. */
     NodeStates states() {
         return states;
     }
@@ -216,7 +216,7 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Waits until a node exits; returns its exit code. */
     int awaitEnd(int id, String what) throws IOException, InterruptedException {
-        if (!process(id).waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
+        if (!process(id).waitFor(AWAIT_TIMEOUT_S, TimeUnit.SECONDS)) {
             throw new AssertionError("node " + id + " was not at \"" + what + "\" in time\n" + tail(id));
         }
         return process(id).exitValue();
@@ -236,13 +236,13 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     /** Waits until each node has had further records acknowledged; a node that ended is started again. */
-    void awaitProgress(String after, Duration patience) throws IOException {
+    void awaitProgress(String after, Duration timeout) throws IOException {
         var before = new HashMap<Integer, Long>();
         for (int id : IDS) {
             before.put(id, acknowledgedBy(id));
         }
         for (int id : IDS) {
-            RaftFixture.await("node " + id + " produces after " + after, patience, () -> {
+            RaftFixture.await("node " + id + " produces after " + after, timeout, () -> {
                 restart(id);
                 return acknowledgedBy(id) > before.get(id);
             });
@@ -288,7 +288,7 @@ final class NodeProcesses implements AutoCloseable {
         for (int id : IDS) {
             awaitLine(id, "synced");
         }
-        RaftFixture.await("all have the same state", Duration.ofSeconds(PATIENCE_S), states::same);
+        RaftFixture.await("all have the same state", Duration.ofSeconds(AWAIT_TIMEOUT_S), states::same);
         processes.values().forEach(Process::destroy);
         for (int id : IDS) {
             assertTrue(process(id).waitFor(60, TimeUnit.SECONDS), "node " + id + " ends on SIGTERM");

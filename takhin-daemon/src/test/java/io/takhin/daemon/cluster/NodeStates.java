@@ -1,6 +1,6 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.raft.checkpoint.CheckpointDirectory;
+import io.takhin.raft.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The data groups in the newest checkpoints of nodes: topics, end offsets of partitions, and producers. */
+/** The data groups in the newest snapshots of nodes: topics, end offsets of partitions, and producers. */
 final class NodeStates {
 
     private final List<Path> nodes;
@@ -40,13 +40,13 @@ final class NodeStates {
             for (var group : groups.toList()) {
                 var name = String.valueOf(group.getFileName());
                 if (name.startsWith("data-")) {
-                    new CheckpointDirectory(group)
+                    new SnapshotDirectory(group)
                             .newest()
                             .ifPresent(newest -> bodies.put(name, new String(newest.body(), StandardCharsets.UTF_8)));
                 }
             }
         } catch (NoSuchFileException e) {
-            // An older checkpoint was deleted meanwhile; the next attempt finds the newer one.
+            // An older snapshot was deleted meanwhile; the next attempt finds the newer one.
             return "";
         } catch (IOException e) {
             throw new UncheckedIOException(e);

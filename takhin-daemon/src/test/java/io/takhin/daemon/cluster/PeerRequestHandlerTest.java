@@ -30,10 +30,10 @@ class PeerRequestHandlerTest {
     @TempDir
     private Path directory;
 
-    private byte[] ask(UUID group, ReplicaQuery question) throws IOException {
+    private byte[] query(UUID group, ReplicaQuery query) throws IOException {
         var options = RaftFixture.options(1, directory, 1, Map.of(1, "127.0.0.1:1"));
         var incarnations = new KnownIncarnations(directory, List.of("1@127.0.0.1:1"), 1);
-        var message = new PeerMessage(PeerMessage.Kind.QUESTION, group, ByteBuffer.wrap(RecordJson.toBytes(question)));
+        var message = new PeerMessage(PeerMessage.Kind.QUERY, group, ByteBuffer.wrap(RecordJson.toBytes(query)));
         return new PeerRequestHandler(options, IDS, incarnations, Runnable::run)
                 .answer(message, Optional.empty())
                 .join();
@@ -42,7 +42,7 @@ class PeerRequestHandlerTest {
     @Test
     void tellsAVoterWithoutItsDataThatTheClusterWasRecovered() throws IOException {
         // When: it asks as an initial voter of the cluster before the recovery
-        var answer = ask(BEFORE.metadata(), new ReplicaQuery.Admit("voters", 1, 2, "new"));
+        var answer = query(BEFORE.metadata(), new ReplicaQuery.Admit("voters", 1, 2, "new"));
 
         // Then: it must be added, and the survivors must not be reset
         assertEquals(
@@ -52,8 +52,8 @@ class PeerRequestHandlerTest {
 
     @Test
     void answersOnlyForItsRaftGroupsAndOnceTheyAreOpen() {
-        assertThrows(UnknownRaftGroupException.class, () -> ask(BEFORE.metadata(), new ReplicaQuery.Hello()));
-        var refusal = assertThrows(IOException.class, () -> ask(IDS.metadata(), new ReplicaQuery.Hello()));
+        assertThrows(UnknownRaftGroupException.class, () -> query(BEFORE.metadata(), new ReplicaQuery.Hello()));
+        var refusal = assertThrows(IOException.class, () -> query(IDS.metadata(), new ReplicaQuery.Hello()));
         assertEquals(IOException.class, refusal.getClass(), "PeerNotReadyException would mean that it can be added");
         assertTrue(refusal.getMessage().contains("starting"), refusal.getMessage());
     }

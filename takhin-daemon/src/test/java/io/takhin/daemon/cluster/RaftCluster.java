@@ -26,7 +26,7 @@ final class RaftCluster implements AutoCloseable {
     /** With less free space than this, nodes refuse records. */
     static final long RESERVE_BYTES = 1000;
 
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path directory;
     private final int dataGroups;
@@ -142,7 +142,9 @@ final class RaftCluster implements AutoCloseable {
         running.forEach((id, node) -> {
             try {
                 RaftFixture.await(
-                        "node " + id + " ready", PATIENCE, () -> node.cluster().ready());
+                        "node " + id + " ready",
+                        AWAIT_TIMEOUT,
+                        () -> node.cluster().ready());
             } catch (AssertionError e) {
                 throw new AssertionError("node " + id + ": " + node.cluster().notReadyReason(), e);
             }
@@ -152,7 +154,7 @@ final class RaftCluster implements AutoCloseable {
     /** The node that leads a partition, once all running nodes agree on it. */
     int leader(PartitionId partition) {
         var leader = new AtomicInteger();
-        RaftFixture.await("a leader of " + partition, PATIENCE, () -> {
+        RaftFixture.await("a leader of " + partition, AWAIT_TIMEOUT, () -> {
             leader.set(agreed(partition));
             return leader.get() >= 0;
         });

@@ -46,8 +46,8 @@ final class RaftFixture {
                 RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
     }
 
-    /** Frequent checkpoints, and a Raft log that is purged early. */
-    static RaftOptions.Tuning oftenCheckpointed() {
+    /** Frequent snapshots, and a Raft log that is purged early. */
+    static RaftOptions.Tuning withFrequentSnapshots() {
         var usual = tuning();
         return new RaftOptions.Tuning(
                 usual.electionMin(),
@@ -67,12 +67,12 @@ final class RaftFixture {
 
     /** Additionally, producers are forgotten after a short time, which active ones never reach. */
     static RaftOptions.Tuning forgetful() {
-        var often = oftenCheckpointed();
+        var often = withFrequentSnapshots();
         return new RaftOptions.Tuning(
                 often.electionMin(),
                 often.electionMax(),
-                often.checkpointInterval(),
-                often.checkpointBytes(),
+                often.snapshotInterval(),
+                often.snapshotBytes(),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(Integer.getInteger(PRODUCER_EXPIRY_S, 20)),
                 often.segmentBytes(),
@@ -83,12 +83,12 @@ final class RaftFixture {
 
     /** Additionally, expired records are deleted every second, and slow nodes do not count as dead. */
     static RaftOptions.Tuning forFaultPoints() {
-        var often = oftenCheckpointed();
+        var often = withFrequentSnapshots();
         return new RaftOptions.Tuning(
                 Duration.ofSeconds(4),
                 Duration.ofSeconds(6),
-                often.checkpointInterval(),
-                often.checkpointBytes(),
+                often.snapshotInterval(),
+                often.snapshotBytes(),
                 Duration.ofSeconds(1),
                 often.producerExpiry(),
                 often.segmentBytes(),

@@ -62,7 +62,7 @@ public class RaftLogBenchmark extends PathBenchmark {
         written = 0;
     }
 
-    /** Starts the next file and purges the oldest one, as after a checkpoint. */
+    /** Starts the next file and purges the oldest one, as after a snapshot. */
     private void roll() throws IOException {
         log.close();
         var closed = directory.resolve("log_" + first + "-" + (index - 1));

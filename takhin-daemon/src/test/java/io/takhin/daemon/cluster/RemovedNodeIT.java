@@ -44,13 +44,13 @@ class RemovedNodeIT {
 
             // When
             var remove = new MembersRemove.Request("3", false, null, false);
-            cluster.node(1).admin().remove(remove, RaftCluster.PATIENCE);
+            cluster.node(1).admin().remove(remove, RaftCluster.AWAIT_TIMEOUT);
 
             // Then
             try (var removed = new Peers(PeerGate.open(identity))) {
                 for (int id = 1; id <= 2; id++) {
                     var member = new RaftMember(id, cluster.address(id));
-                    RaftFixture.await("node " + member.id() + " refuses node 3", RaftCluster.PATIENCE, () -> {
+                    RaftFixture.await("node " + member.id() + " refuses node 3", RaftCluster.AWAIT_TIMEOUT, () -> {
                         cluster.pass(STEP);
                         return failure(cluster, removed, member, new ReplicaQuery.NewestCheckpoint())
                                 .contains("node 3 is not a member");
@@ -65,7 +65,7 @@ class RemovedNodeIT {
             try (var _ = RaftFixture.open(old, new RecordedFaults())) {
                 RaftFixture.await(
                         "node 3 knows that it was removed",
-                        RaftCluster.PATIENCE,
+                        RaftCluster.AWAIT_TIMEOUT,
                         () -> Files.exists(cluster.directory(3).resolve("removed.json")));
             }
 
@@ -73,7 +73,9 @@ class RemovedNodeIT {
             var empty = directory.resolve("empty");
             var adding = CompletableFuture.runAsync(() -> cluster.node(1)
                     .admin()
-                    .add(new MembersAdd.Request("3", cluster.address(3), false, false, false), RaftCluster.PATIENCE));
+                    .add(
+                            new MembersAdd.Request("3", cluster.address(3), false, false, false),
+                            RaftCluster.AWAIT_TIMEOUT));
             var options = RaftFixture.options(3, cluster.address(3), empty, 1, Map.of());
             try (var port = new PeerPort(options.listenAddress())) {
                 assertTrue(JoinListener.await(options, port, RemovedNodeIT::joining, adding));
@@ -81,7 +83,7 @@ class RemovedNodeIT {
             cluster.startNode(3, cluster.address(3), empty);
 
             // Then
-            adding.get(RaftCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            adding.get(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             cluster.awaitReady();
         }
     }
@@ -91,9 +93,9 @@ class RemovedNodeIT {
     }
 
     /** Why a member refuses a question, empty if it answers. */
-    private static String failure(RaftCluster cluster, Peers from, RaftMember member, ReplicaQuery question) {
+    private static String failure(RaftCluster cluster, Peers from, RaftMember member, ReplicaQuery query) {
         try {
-            from.ask(cluster.node(1).localRaftGroups().metadata().id(), member, question)
+            from.query(cluster.node(1).localRaftGroups().metadata().id(), member, query)
                     .get();
             return "";
         } catch (ExecutionException e) {

@@ -38,7 +38,8 @@ class ReplayIT {
         var options = RaftFixture.options(1, directory, GROUPS, voters);
         var faults = new RecordedFaults();
         var first = RaftFixture.open(options, faults);
-        RaftFixture.await("ready", RaftCluster.PATIENCE, () -> first.cluster().ready());
+        RaftFixture.await(
+                "ready", RaftCluster.AWAIT_TIMEOUT, () -> first.cluster().ready());
         var topic = done(first.createTopic(new NewTopic("orders", GROUPS, 1, Map.of()), ChangeOptions.DEFAULT));
         for (var partition : topic.partitions().toList()) {
             done(first.append(partition, durable(batch("kept"))));
@@ -52,7 +53,7 @@ class ReplayIT {
                 var _ = gate) {
             RaftFixture.await(
                     "leaders of all groups",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> reason(again).startsWith("the node is catching up"));
             gate.awaitArrival();
             var reason = reason(again);
@@ -63,7 +64,7 @@ class ReplayIT {
             }
             RaftFixture.await(
                     "a group that stands at the gate, and the metadata's topic",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> topic.partitions().anyMatch(id -> again.status(id) instanceof Outcome.Done<PartitionStatus>));
             for (var partition : topic.partitions().toList()) {
                 // A group that has not replayed the topic yet reports that.
@@ -76,7 +77,9 @@ class ReplayIT {
             }
             gate.close();
             RaftFixture.await(
-                    "ready again", RaftCluster.PATIENCE, () -> again.cluster().ready());
+                    "ready again",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> again.cluster().ready());
             for (var partition : topic.partitions().toList()) {
                 assertEquals(1, valuesFrom(again, partition, 0).size());
             }

@@ -24,7 +24,9 @@ final class Replicas {
     static void assertIdentical(RaftCluster cluster, TopicState topic) {
         topic.partitions().forEach(partition -> {
             RaftFixture.await(
-                    "replicas of " + partition + " catch up", RaftCluster.PATIENCE, () -> sameEnds(cluster, partition));
+                    "replicas of " + partition + " catch up",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> sameEnds(cluster, partition));
             var first = cluster.nodes().keySet().iterator().next();
             var expected = bytes(cluster.directory(first), topic, partition);
             for (int id : cluster.nodes().keySet()) {

@@ -62,7 +62,7 @@ class ReplicationIT {
             assertEquals(3, cluster.node(1).cluster().nodes().size());
             RaftFixture.await(
                     "all are seen",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> cluster.node(1).cluster().nodes().stream()
                             .allMatch(node -> node.alive() && node.kafka().startsWith("kafka-" + node.id())));
             done(cluster.node(3).delete("orders", ChangeOptions.DEFAULT));
@@ -89,7 +89,7 @@ class ReplicationIT {
                 for (var node : cluster.nodes().values()) {
                     RaftFixture.await(
                             "the topic",
-                            RaftCluster.PATIENCE,
+                            RaftCluster.AWAIT_TIMEOUT,
                             () -> node.metadata().topic(name).isPresent());
                 }
                 cluster.leader(topic.partition(0));
@@ -140,7 +140,7 @@ class ReplicationIT {
             cluster.stop(2);
             RaftFixture.await(
                     "nobody leads",
-                    RaftCluster.PATIENCE,
+                    RaftCluster.AWAIT_TIMEOUT,
                     () -> !cluster.node(3).cluster().ready());
 
             // When: the caller's timeout applies
@@ -184,7 +184,7 @@ class ReplicationIT {
                         .values()
                         .forEach(node -> RaftFixture.await(
                                 "the record",
-                                RaftCluster.PATIENCE,
+                                RaftCluster.AWAIT_TIMEOUT,
                                 () -> done(node.status(partition)).highWatermark() == end));
                 if (System.nanoTime() - acknowledged < TimeUnit.SECONDS.toNanos(1)) {
                     // One success is enough: the machine may be slow, but no heartbeat is that early.
@@ -200,8 +200,8 @@ class ReplicationIT {
         return new RaftOptions.Tuning(
                 Duration.ofSeconds(6),
                 Duration.ofSeconds(7),
-                usual.checkpointInterval(),
-                usual.checkpointBytes(),
+                usual.snapshotInterval(),
+                usual.snapshotBytes(),
                 usual.retentionInterval(),
                 usual.producerExpiry(),
                 usual.segmentBytes(),

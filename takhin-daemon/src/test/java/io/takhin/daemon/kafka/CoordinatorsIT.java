@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests real consumers and transactional producers with one node, including its restart. */
 class CoordinatorsIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path data;
@@ -106,7 +106,7 @@ class CoordinatorsIT {
     /** Reads until this many values are available. */
     private static List<String> read(KafkaConsumer<String, String> consumer, int count) {
         var values = new ArrayList<String>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (values.size() < count && System.nanoTime() < deadline) {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
                 values.add(record.value());
@@ -141,7 +141,7 @@ class CoordinatorsIT {
         // Then
         try (var consumer = consumer("g", protocol)) {
             var partition = new TopicPartition("t", 0);
-            var committed = consumer.committed(Set.of(partition), PATIENCE);
+            var committed = consumer.committed(Set.of(partition), AWAIT_TIMEOUT);
             assertEquals(2, committed.get(partition).offset());
             assertEquals("note", committed.get(partition).metadata());
             consumer.subscribe(List.of("t"));
@@ -174,7 +174,7 @@ class CoordinatorsIT {
         try (var consumer = consumer("g", "classic")) {
             assertEquals(
                     2,
-                    consumer.committed(Set.of(partition), PATIENCE)
+                    consumer.committed(Set.of(partition), AWAIT_TIMEOUT)
                             .get(partition)
                             .offset());
             var problem = node.coordinators().unreadable().orElseThrow();
@@ -191,14 +191,14 @@ class CoordinatorsIT {
         try (var consumer = consumer("g", "classic")) {
             assertEquals(
                     3,
-                    consumer.committed(Set.of(partition), PATIENCE)
+                    consumer.committed(Set.of(partition), AWAIT_TIMEOUT)
                             .get(partition)
                             .offset());
             assertEquals(1, node.coordinators().deleteUnreadable());
 
             // Then
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            while (consumer.committed(Set.of(partition), PATIENCE).get(partition) != null) {
+            long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
+            while (consumer.committed(Set.of(partition), AWAIT_TIMEOUT).get(partition) != null) {
                 assertTrue(System.nanoTime() - deadline < 0, "still committed");
             }
             assertEquals(Optional.empty(), node.coordinators().unreadable());
@@ -285,7 +285,7 @@ class CoordinatorsIT {
             var partition = new TopicPartition("in", 0);
             assertEquals(
                     3,
-                    consumer.committed(Set.of(partition), PATIENCE)
+                    consumer.committed(Set.of(partition), AWAIT_TIMEOUT)
                             .get(partition)
                             .offset());
             reader.subscribe(List.of("out"));
@@ -361,7 +361,7 @@ class CoordinatorsIT {
             consumer.commitSync(Map.of(one, new OffsetAndMetadata(5)));
 
             // When
-            assertThrows(KafkaException.class, () -> consumer.commitSync(all, PATIENCE));
+            assertThrows(KafkaException.class, () -> consumer.commitSync(all, AWAIT_TIMEOUT));
 
             // Then the group's state was not reloaded, which would take a moment
             assertEquals(5, consumer.committed(Set.of(one)).get(one).offset());

@@ -43,10 +43,10 @@ final class Alerts {
             series(Metric.REPLICAS_REPAIRED, "", "3x120"),
             series(Metric.BACKUP_AGE, "", "45x120"),
             series(Metric.RAFT_FOLLOWER_LAG, "group=\"data-0\",follower=\"2\"", "20x120"),
-            series(Metric.RAFT_CHECKPOINT, "group=\"data-0\"", "0+60x120"),
+            series(Metric.RAFT_SNAPSHOT, "group=\"data-0\"", "0+60x120"),
             series(Metric.RAFT_APPLIED_INDEX, "group=\"data-0\"", "0+100x120"),
-            // Without new entries there is nothing to write a checkpoint of.
-            series(Metric.RAFT_CHECKPOINT, "group=\"data-1\"", "0x120"),
+            // Without new entries there is nothing to write a snapshot of.
+            series(Metric.RAFT_SNAPSHOT, "group=\"data-1\"", "0x120"),
             series(Metric.RAFT_APPLIED_INDEX, "group=\"data-1\"", "100x120"),
             series(Metric.LAG_SECONDS, "group=\"billing\",topic=\"orders\"", "5x120"),
             series(Metric.DISK_FREE, "", "500x120"),
@@ -134,17 +134,17 @@ final class Alerts {
                         "Check that the node runs, its disk and its network.",
                         List.of(series(Metric.RAFT_FOLLOWER_LAG, "group=\"data-0\",follower=\"2\"", "20000x120"))),
                 new Alert(
-                        "TakhinCheckpointOverdue",
+                        "TakhinSnapshotOverdue",
                         "warning",
-                        "(time() - " + Metric.RAFT_CHECKPOINT.id() + ") * (delta(" + Metric.RAFT_APPLIED_INDEX.id()
+                        "(time() - " + Metric.RAFT_SNAPSHOT.id() + ") * (delta(" + Metric.RAFT_APPLIED_INDEX.id()
                                 + "[10m]) > bool 0)",
                         "> 3600",
                         "15m",
-                        "Raft group {{ $labels.group }} on {{ $labels.instance }} writes no checkpoints: its Raft log"
+                        "Raft group {{ $labels.group }} on {{ $labels.instance }} writes no snapshots: its Raft log"
                                 + " grows.",
-                        "Search the node's log for \"checkpoint\"; offline replicas delay them as well.",
+                        "Search the node's log for \"snapshot\"; offline replicas delay them as well.",
                         List.of(
-                                series(Metric.RAFT_CHECKPOINT, "group=\"data-0\"", "0x120"),
+                                series(Metric.RAFT_SNAPSHOT, "group=\"data-0\"", "0x120"),
                                 series(Metric.RAFT_APPLIED_INDEX, "group=\"data-0\"", "0+100x120"))),
                 new Alert(
                         "TakhinConsumerLags",
@@ -193,7 +193,7 @@ final class Alerts {
                 almostUsed(
                         "TakhinConnections",
                         "connections",
-                        "Raise connectionsMax of the listener.",
+                        "Raise maxConnections of the listener.",
                         Metric.CONNECTIONS,
                         Metric.CONNECTIONS_MAX),
                 new Alert(

@@ -83,10 +83,10 @@ final class Panels {
                         "max by (group, follower) (" + of(Metric.RAFT_FOLLOWER_LAG) + ")"),
                 new Panel(
                         Subject.REPLICATION,
-                        "Time since the last checkpoint",
+                        "Time since the last snapshot",
                         "s",
                         "{{instance}} {{group}}",
-                        "time() - " + of(Metric.RAFT_CHECKPOINT)),
+                        "time() - " + of(Metric.RAFT_SNAPSHOT)),
                 new Panel(
                         Subject.DISK,
                         "Free space above the reserve",

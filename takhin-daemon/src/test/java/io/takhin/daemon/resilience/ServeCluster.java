@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 /** Daemons as {@code takhin serve} runs them, in processes of their own, with links that can be cut. */
 final class ServeCluster implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
     /** With less free space on its disk, a node refuses records. */
     static final long FREE_RESERVE_BYTES = 32 << 20;
@@ -147,7 +147,7 @@ final class ServeCluster implements AutoCloseable {
             return false;
         }
         try (var admin = admin(id)) {
-            return admin.call(AdminMethods.HEALTH, new Health.Request(), PATIENCE)
+            return admin.call(AdminMethods.HEALTH, new Health.Request(), AWAIT_TIMEOUT)
                     .ready();
         } catch (TakhinException e) {
             return false;
@@ -231,10 +231,10 @@ final class ServeCluster implements AutoCloseable {
 
     /** The same with a description of the state at the deadline. */
     static void await(Supplier<String> what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what.get());
+                throw new AssertionError("not within " + AWAIT_TIMEOUT.toSeconds() + " s: " + what.get());
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeCertificatesTest {
 
     private static final Duration VALIDITY = Duration.ofDays(90);
-    private final Authority authority = ClusterAuthority.create("c1", Instant.now());
+    private final Authority authority = ClusterCa.create("c1", Instant.now());
 
     @TempDir
     private Path directory;
@@ -98,7 +98,7 @@ class NodeCertificatesTest {
     void rejectsCertificatesOfAnotherAuthorityOrCluster() throws Exception {
         // Given
         var member = node(1, "c1", authority);
-        var stranger = node(2, "c1", ClusterAuthority.create("c1", Instant.now()));
+        var stranger = node(2, "c1", ClusterCa.create("c1", Instant.now()));
         var neighbour = node(2, "c2", authority);
 
         // When, Then
@@ -149,13 +149,13 @@ class NodeCertificatesTest {
         assertSame(first, same);
         assertNotSame(first, two.context().orElseThrow());
         assertArrayEquals(new int[] {1, 2}, connect(NodeCertificates.own(directory.resolve("one"), () -> one), two));
-        assertThrows(Exception.class, () -> connect(node(3, "c1", ClusterAuthority.create("c1", Instant.now())), two));
+        assertThrows(Exception.class, () -> connect(node(3, "c1", ClusterCa.create("c1", Instant.now())), two));
     }
 
     /** A certificate as another program would issue it. */
     private TlsIdentity identity(int id) {
-        var keys = ClusterAuthority.newKeys();
-        var chain = ClusterAuthority.issue(
+        var keys = ClusterCa.newKeys();
+        var chain = ClusterCa.issue(
                 authority, new NodeName("prod", id), Set.of(), keys.getPublic(), Instant.now(), VALIDITY);
         return new TlsIdentity(keys.getPrivate(), Pem.certificates(chain), Pem.certificates(authority.certificate()));
     }

@@ -65,7 +65,7 @@ public final class TestStore implements AutoCloseable {
                 hour,
                 hour,
                 usual.producerIdExpiry(),
-                usual.transactionTimeoutMax(),
+                usual.maxTransactionTimeout(),
                 usual.cleanerBufferBytes(),
                 decompressedBytesMax,
                 usual.scrubBytesPerSecond());

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.core.security.Authority;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class PeerCertificatesTest {
 
     private static final String CLUSTER = member(1).clusterId();
 
-    private final Authority authority = ClusterAuthority.create(CLUSTER, Instant.now());
+    private final Authority authority = ClusterCa.create(CLUSTER, Instant.now());
 
     @TempDir
     private Path directory;
@@ -104,7 +104,7 @@ class PeerCertificatesTest {
     @Test
     void refusesOtherAuthoritiesAndClustersAndPlainConnections() throws Exception {
         // Given
-        var imitation = ClusterAuthority.create(CLUSTER, Instant.now());
+        var imitation = ClusterCa.create(CLUSTER, Instant.now());
 
         // Then
         var ofAnotherAuthority = answerTo(node(2, certificate("imitation", imitation, CLUSTER, 2)));

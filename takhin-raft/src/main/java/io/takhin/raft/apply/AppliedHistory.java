@@ -1,29 +1,29 @@
 package io.takhin.raft.apply;
 
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * The history of a Raft group on this node: its newest checkpoint and the entries in its Raft log.
+ * The history of a Raft group on this node: its newest snapshot and the entries in its Raft log.
  *
  * @param log its Raft log
  * @param peers the other members
  */
-record AppliedHistory(AppliedState state, Checkpointer checkpointer, RaftLog log, List<RaftGroupMachine.Source> peers)
+record AppliedHistory(AppliedState state, Snapshotter snapshotter, RaftLog log, List<RaftGroupMachine.Source> peers)
         implements RaftGroupMachine.History {
 
     @Override
-    public Optional<Checkpoint> checkpoint() {
-        return checkpointer.newest();
+    public Optional<Snapshot> snapshot() {
+        return snapshotter.newest();
     }
 
     @Override
-    public void amend(Checkpoint amended) throws IOException {
-        checkpointer.amend(amended);
+    public void amend(Snapshot amended) throws IOException {
+        snapshotter.amend(amended);
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.takhin.raft.apply;
 
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.raft.LogPosition;
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 public final class AppliedState {
 
     /**
-     * When a checkpoint is due.
+     * When a snapshot is due.
      *
      * @param intervalNanos maximum time since the previous one
      * @param bytes maximum number of bytes applied since the previous one
@@ -26,13 +26,13 @@ public final class AppliedState {
     public record Limits(long intervalNanos, long bytes) {}
 
     /**
-     * While a replica is offline no checkpoint is written, so that its entries stay in the Raft log. After this many
+     * While a replica is offline no snapshot is written, so that its entries stay in the Raft log. After this many
      * times the usual number of bytes one is written anyway; the replica then has to copy records from another node.
      */
     private static final int INCOMPLETE_FACTOR = 4;
 
     private final RaftGroupMachine machine;
-    private final Checkpointer checkpointer;
+    private final Snapshotter snapshotter;
     private final Limits limits;
     private final LongSupplier nanoTime;
 
@@ -42,45 +42,45 @@ public final class AppliedState {
     private final Condition copied = lock.newCondition();
 
     /**
-     * Whether a thread is copying a checkpoint. It then owns the machine and the fields below without holding the lock,
+     * Whether a thread is copying a snapshot. It then owns the machine and the fields below without holding the lock,
      * because a copy can take hours.
      */
     private boolean copying;
 
-    private long bytesSinceCheckpoint;
-    private long checkpointNanos;
+    private long bytesSinceSnapshot;
+    private long snapshotNanos;
 
-    /** True while an installation is incomplete or has failed half-way: the state must not be checkpointed. */
+    /** True while an installation is incomplete or has failed half-way: the state must not be snapshotted. */
     private boolean installing;
 
     /**
      * True while the machine applies an entry, and for good after an {@link Error} meanwhile: the machine may then have
-     * half of an entry that {@link #last} does not include, so the state must be neither checkpointed nor changed.
+     * half of an entry that {@link #last} does not include, so the state must be neither snapshotted nor changed.
      */
     private boolean applying;
 
     /** Ratis may pass entries up to this one although the machine has them; they are skipped. */
     private LogPosition included = LogPosition.START;
 
-    /** Whether the checkpoint of the last installed state could not be written. */
+    /** Whether the snapshot of the last installed state could not be written. */
     private boolean isUnwritten;
 
     /** Volatile because it is also read without the lock. */
     private volatile LogPosition last = LogPosition.START;
 
     /**
-     * Creates the state of a machine that has loaded its newest checkpoint; {@code nanoTime} replaces
+     * Creates the state of a machine that has loaded its newest snapshot; {@code nanoTime} replaces
      * {@link System#nanoTime}.
      */
-    public AppliedState(RaftGroupMachine machine, Checkpointer checkpointer, Limits limits, LongSupplier nanoTime) {
+    public AppliedState(RaftGroupMachine machine, Snapshotter snapshotter, Limits limits, LongSupplier nanoTime) {
         this.machine = machine;
-        this.checkpointer = checkpointer;
+        this.snapshotter = snapshotter;
         this.limits = limits;
         this.nanoTime = nanoTime;
-        this.checkpointNanos = nanoTime.getAsLong();
+        this.snapshotNanos = nanoTime.getAsLong();
     }
 
-    /** Whether another node's checkpoint is being copied. */
+    /** Whether another node's snapshot is being copied. */
     public boolean isCopying() {
         lock.lock();
         try {
@@ -90,12 +90,12 @@ public final class AppliedState {
         }
     }
 
-    /** The last entry that was applied or is part of the installed checkpoint. */
+    /** The last entry that was applied or is part of the installed snapshot. */
     public LogPosition last() {
         return last;
     }
 
-    /** Locks as soon as no checkpoint is being copied. */
+    /** Locks as soon as no snapshot is being copied. */
     private void lockState() {
         lock.lock();
         while (copying) {
@@ -104,15 +104,15 @@ public final class AppliedState {
     }
 
     /**
-     * Prepares for the entries after the newest checkpoint, which Ratis passes next. If the machine is ahead of that
-     * checkpoint, it skips those that it has.
+     * Prepares for the entries after the newest snapshot, which Ratis passes next. If the machine is ahead of that
+     * snapshot, it skips those that it has.
      */
     public void restart() {
         lockState();
         try {
-            checkpointer
+            snapshotter
                     .newest()
-                    .map(Checkpoint::at)
+                    .map(Snapshot::at)
                     .filter(at -> at.index() > last.index())
                     .ifPresent(at -> last = at);
             included = last;
@@ -136,10 +136,9 @@ public final class AppliedState {
             int bytes = entry.remaining();
             var reply = applyWhole(at, entry);
             last = at;
-            bytesSinceCheckpoint += bytes;
-            if (bytesSinceCheckpoint >= limits.bytes
-                    || nanoTime.getAsLong() - checkpointNanos >= limits.intervalNanos) {
-                checkpoint();
+            bytesSinceSnapshot += bytes;
+            if (bytesSinceSnapshot >= limits.bytes || nanoTime.getAsLong() - snapshotNanos >= limits.intervalNanos) {
+                snapshot();
             }
             return Optional.of(reply);
         } finally {
@@ -193,17 +192,17 @@ public final class AppliedState {
     }
 
     /**
-     * Starts to write a checkpoint in the background if anything was applied since the last one. Does nothing while
-     * another node's checkpoint is being copied.
+     * Starts to write a snapshot in the background if anything was applied since the last one. Does nothing while
+     * another node's snapshot is being copied.
      */
-    public void checkpoint() {
+    public void snapshot() {
         lock.lock();
         try {
             if (isWritable() && !isHeld()) {
-                checkpointer.write(last, machine.capture());
-                bytesSinceCheckpoint = 0;
+                snapshotter.write(last, machine.capture());
+                bytesSinceSnapshot = 0;
             }
-            checkpointNanos = nanoTime.getAsLong();
+            snapshotNanos = nanoTime.getAsLong();
         } finally {
             lock.unlock();
         }
@@ -214,23 +213,23 @@ public final class AppliedState {
     }
 
     private boolean isHeld() {
-        if (machine.isWhole() || bytesSinceCheckpoint >= INCOMPLETE_FACTOR * limits.bytes) {
+        if (machine.isWhole() || bytesSinceSnapshot >= INCOMPLETE_FACTOR * limits.bytes) {
             return false;
         }
-        checkpointer.hold("a partition's replica is offline, so its entries are kept: see takhin health");
+        snapshotter.hold("a partition's replica is offline, so its entries are kept: see takhin health");
         return true;
     }
 
     /**
      * Runs a step between two entries.
      *
-     * @throws IOException if the step fails, or if another node's checkpoint is being copied
+     * @throws IOException if the step fails, or if another node's snapshot is being copied
      */
     public void exclusively(RaftGroupMachine.Step step) throws IOException {
         lock.lock();
         try {
             if (copying) {
-                throw new IOException("the leader's checkpoint is being copied");
+                throw new IOException("the leader's snapshot is being copied");
             }
             step.run();
         } finally {
@@ -238,14 +237,14 @@ public final class AppliedState {
         }
     }
 
-    /** Writes a checkpoint; it is on disk on return. Does nothing while another node's checkpoint is being copied. */
-    public void checkpointNow() throws IOException {
+    /** Writes a snapshot; it is on disk on return. Does nothing while another node's snapshot is being copied. */
+    public void snapshotNow() throws IOException {
         lock.lock();
         try {
             long before =
-                    checkpointer.newest().map(newest -> newest.at().index()).orElse(-1L);
+                    snapshotter.newest().map(newest -> newest.at().index()).orElse(-1L);
             if (isWritable() && last.index() > before && !isHeld()) {
-                checkpointer.writeNow(last, machine.capture());
+                snapshotter.writeNow(last, machine.capture());
             }
         } finally {
             lock.unlock();
@@ -253,14 +252,14 @@ public final class AppliedState {
     }
 
     /**
-     * Replaces the state by the leader's newest checkpoint and the records that it refers to. The state survives a
-     * power loss on return.
+     * Replaces the state by the leader's newest snapshot and the records that it refers to. The state survives a power
+     * loss on return.
      *
-     * @throws IOException if the checkpoint is not newer than this state, or can't be copied completely; what was
-     *     copied is kept, and the next attempt resumes there
+     * @throws IOException if the snapshot is not newer than this state, or can't be copied completely; what was copied
+     *     is kept, and the next attempt resumes there
      */
     public LogPosition install(RaftGroupMachine.Source leader) throws IOException {
-        var checkpoint = Checkpoint.read(leader.ask(machine.checkpointQuestion()));
+        var snapshot = Snapshot.read(leader.query(machine.snapshotQuery()));
         lockState();
         try {
             copying = true;
@@ -268,7 +267,7 @@ public final class AppliedState {
             lock.unlock();
         }
         try {
-            return install(checkpoint, leader);
+            return install(snapshot, leader);
         } finally {
             endCopy();
         }
@@ -284,21 +283,21 @@ public final class AppliedState {
         }
     }
 
-    private LogPosition install(Checkpoint checkpoint, RaftGroupMachine.Source leader) throws IOException {
-        if (installing || checkpoint.at().index() > last.index()) {
+    private LogPosition install(Snapshot snapshot, RaftGroupMachine.Source leader) throws IOException {
+        if (installing || snapshot.at().index() > last.index()) {
             installing = true;
-            long ageMs = System.currentTimeMillis() - checkpointer.newestMs();
-            machine.install(checkpoint.at().index(), checkpoint.body(), leader, ageMs);
+            long ageMs = System.currentTimeMillis() - snapshotter.newestMs();
+            machine.install(snapshot.at().index(), snapshot.body(), leader, ageMs);
             installing = false;
-            // The machine already has this state, even if its checkpoint could not be written.
-            included = checkpoint.at();
-            last = checkpoint.at();
+            // The machine already has this state, even if its snapshot could not be written.
+            included = snapshot.at();
+            last = snapshot.at();
             isUnwritten = true;
         } else if (!isUnwritten) {
             throw new IOException(
-                    "the leader's checkpoint at " + checkpoint.at() + " is older than the state of this node, " + last);
+                    "the leader's snapshot at " + snapshot.at() + " is older than the state of this node, " + last);
         }
-        checkpointer.writeNow(last, machine.capture());
+        snapshotter.writeNow(last, machine.capture());
         isUnwritten = false;
         return last;
     }

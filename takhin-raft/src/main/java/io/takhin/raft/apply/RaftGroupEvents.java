@@ -13,8 +13,8 @@ public interface RaftGroupEvents {
     /** This node does not lead the group, or no longer leads it. */
     void following(UUID group);
 
-    /** A checkpoint is on disk, so the log can be purged up to it. */
-    void checkpointed(UUID group);
+    /** A snapshot is on disk, so the log can be purged up to it. */
+    void snapshotted(UUID group);
 
     /** An unrecoverable failure: the process must stop. */
     void failed(UUID group, String what, Throwable cause);

@@ -1,6 +1,6 @@
 package io.takhin.raft.apply;
 
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,21 +17,21 @@ public interface RaftGroupMachine {
     byte[] apply(long term, long index, ByteBuffer entry);
 
     /**
-     * Whether the files include everything that was applied since the newest checkpoint. Otherwise the Raft log must be
-     * kept from that checkpoint on.
+     * Whether the files include everything that was applied since the newest snapshot. Otherwise the Raft log must be
+     * kept from that snapshot on.
      */
     boolean isWhole();
 
     /** Tries to recover offline parts. Runs concurrently with {@link #apply}, on one thread at a time. */
     void recover(History history);
 
-    /** The question that a {@link Source} answers with its newest checkpoint on disk. */
-    byte[] checkpointQuestion();
+    /** The question that a {@link Source} answers with its newest snapshot on disk. */
+    byte[] snapshotQuery();
 
     /** Captures the state between two entries; must be fast. */
     Captured capture();
 
-    /** Replaces the state by that of a checkpoint whose last entry has this index. */
+    /** Replaces the state by that of a snapshot whose last entry has this index. */
     void load(long index, byte[] body) throws IOException;
 
     /**
@@ -50,24 +50,24 @@ public interface RaftGroupMachine {
         /** Syncs the files that the body refers to. */
         void flush() throws IOException;
 
-        /** The content of the checkpoint. */
+        /** The content of the snapshot. */
         byte[] body();
 
-        /** Called when the checkpoint is on disk; data that only the previous one needed can be deleted. */
+        /** Called when the snapshot is on disk; data that only the previous one needed can be deleted. */
         void durable() throws IOException;
     }
 
     /** The state and entries that a group can recover from. */
     interface History {
 
-        /** The newest checkpoint on disk. */
-        Optional<Checkpoint> checkpoint();
+        /** The newest snapshot on disk. */
+        Optional<Snapshot> snapshot();
 
         /**
-         * Replaces the content of the newest checkpoint, durably on return. Does nothing if a newer one was written
+         * Replaces the content of the newest snapshot, durably on return. Does nothing if a newer one was written
          * meanwhile.
          */
-        void amend(Checkpoint amended) throws IOException;
+        void amend(Snapshot amended) throws IOException;
 
         /** The index of the last applied entry. */
         long applied();
@@ -108,6 +108,6 @@ public interface RaftGroupMachine {
     @FunctionalInterface
     interface Source {
         /** Sends a question and blocks until the answer or a deadline. */
-        byte[] ask(byte[] question) throws IOException;
+        byte[] query(byte[] query) throws IOException;
     }
 }

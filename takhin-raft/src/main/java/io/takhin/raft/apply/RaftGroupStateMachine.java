@@ -3,10 +3,10 @@ package io.takhin.raft.apply;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.Checkpointer;
 import io.takhin.raft.file.RaftGroupSeed;
 import io.takhin.raft.group.LocalSubmitter;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.OptionalLong;
@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a {@link RaftGroupMachine} to Ratis. Applies entries one at a time, writes checkpoints in the background,
- * and copies the leader's checkpoint if the leader's log no longer has the entries that this replica needs.
+ * Connects a {@link RaftGroupMachine} to Ratis. Applies entries one at a time, writes snapshots in the background, and
+ * copies the leader's snapshot if the leader's log no longer has the entries that this replica needs.
  *
  * <p>The machine is total. An exception nevertheless, such as out of memory, is fatal: this replica alone would skip
  * the entry. The node is reported as failed, and Ratis stops the group.
@@ -49,11 +49,11 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     /**
      * The collaborators.
      *
-     * @param copies runs copies of leaders' checkpoints, which can take hours
+     * @param copies runs copies of leaders' snapshots, which can take hours
      */
     public record Parts(
             RaftGroupMachine machine,
-            Checkpointer checkpointer,
+            Snapshotter snapshotter,
             Executor copies,
             RaftGroupEvents events,
             AppliedState.Limits limits) {}
@@ -62,7 +62,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     private final UUID id;
     private final RaftGroupMachine machine;
-    private final Checkpointer checkpointer;
+    private final Snapshotter snapshotter;
     private final Executor copies;
     private final RaftGroupEvents events;
     private final AppliedState state;
@@ -72,14 +72,14 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     /** First index of the leader's log when a copy began that Ratis has not adopted yet, -1 for none. */
     private volatile long copiedFor = -1;
 
-    /** The state machine of a group whose machine has loaded its newest checkpoint. */
+    /** The state machine of a group whose machine has loaded its newest snapshot. */
     public RaftGroupStateMachine(UUID id, Parts parts) {
         this.id = id;
         this.machine = parts.machine;
-        this.checkpointer = parts.checkpointer;
+        this.snapshotter = parts.snapshotter;
         this.copies = parts.copies;
         this.events = parts.events;
-        this.state = new AppliedState(parts.machine, checkpointer, parts.limits, System::nanoTime);
+        this.state = new AppliedState(parts.machine, snapshotter, parts.limits, System::nanoTime);
         this.submitter =
                 new LocalSubmitter(RatisForms.group(id), () -> getServer().join());
     }
@@ -106,7 +106,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     /** The group's name in messages and directory names. */
     public String name() {
-        return checkpointer.group();
+        return snapshotter.group();
     }
 
     /** Appends entries to the log of this node's replica, which must lead. */
@@ -136,12 +136,12 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
                     reply.map(bytes -> Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes)))
                             .orElse(Message.EMPTY));
         } catch (UnsupportedLevelException e) {
-            var reason = "entry " + entry.getIndex() + " of Raft group " + checkpointer.group()
+            var reason = "entry " + entry.getIndex() + " of Raft group " + snapshotter.group()
                     + " requires a newer release: " + e.getMessage();
             events.unsupported(reason);
             throw new CompletionException(reason, e);
         } catch (IOException | RuntimeException | Error e) {
-            var what = "entry " + entry.getIndex() + " of " + checkpointer.group()
+            var what = "entry " + entry.getIndex() + " of " + snapshotter.group()
                     + " can't be applied; if it ends the node again after a restart, install a newer release";
             events.failed(id, what, e);
             throw new CompletionException(what, e);
@@ -155,19 +155,19 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Starts to write a checkpoint in the background if anything was applied since the last one. */
-    public void checkpoint() {
-        state.checkpoint();
+    /** Starts to write a snapshot in the background if anything was applied since the last one. */
+    public void snapshot() {
+        state.snapshot();
     }
 
-    /** Writes a checkpoint; it is on disk on return. */
-    public void checkpointNow() throws IOException {
-        state.checkpointNow();
+    /** Writes a snapshot; it is on disk on return. */
+    public void snapshotNow() throws IOException {
+        state.snapshotNow();
     }
 
     /**
-     * Tries to recover offline parts of the group on this node, unless another node's checkpoint is being copied.
-     * Blocks; called by one thread at a time.
+     * Tries to recover offline parts of the group on this node, unless another node's snapshot is being copied. Blocks;
+     * called by one thread at a time.
      */
     public void recover() throws IOException {
         if (state.isCopying()) {
@@ -178,10 +178,10 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     private AppliedHistory history() throws IOException {
         var division = getServer().join().getDivision(RatisForms.group(id));
-        return new AppliedHistory(state, checkpointer, division.getRaftLog(), events.peers(id));
+        return new AppliedHistory(state, snapshotter, division.getRaftLog(), events.peers(id));
     }
 
-    /** The position of the last entry in the log, or of the newest checkpoint if that is later. */
+    /** The position of the last entry in the log, or of the newest snapshot if that is later. */
     public LogPosition logEnd() throws IOException {
         var last = history().log().getLastEntryTermIndex();
         var applied = state.last();
@@ -199,19 +199,18 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Returns the index up to which Ratis may purge its log: that of the newest checkpoint, or of one that a peer
-     * copies.
+     * Returns the index up to which Ratis may purge its log: that of the newest snapshot, or of one that a peer copies.
      */
     @Override
     public long takeSnapshot() {
-        return checkpointer.releasableIndex();
+        return snapshotter.releasableIndex();
     }
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        return checkpointer
+        return snapshotter
                 .newest()
-                .map(checkpoint -> (SnapshotInfo) new PublishedCheckpoint(RatisForms.at(checkpoint.at())))
+                .map(snapshot -> (SnapshotInfo) new PublishedSnapshot(RatisForms.at(snapshot.at())))
                 .orElse(null);
     }
 
@@ -219,7 +218,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
         if (firstInLog.getIndex() <= 0 && firstInLog.getTerm() <= RaftGroupSeed.TERM) {
             // This replica is new, and the leader's log is complete: nothing to copy. A group that began in a later
-            // term may have taken over records from another one, which only its checkpoint leads to.
+            // term may have taken over records from another one, which only its snapshot leads to.
             return CompletableFuture.completedFuture(null);
         }
         var leader = role.getFollowerInfo().getLeaderInfo().getId();
@@ -233,7 +232,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     private @Nullable TermIndex copy(RaftPeerProto leader, TermIndex firstInLog) {
         var source = events.source(id, RatisForms.member(ProtoUtils.toRaftPeer(leader)));
-        if (firstInLog.getIndex() <= 0 && !hasCheckpoint(source)) {
+        if (firstInLog.getIndex() <= 0 && !hasSnapshot(source)) {
             return null;
         }
         try {
@@ -241,7 +240,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
             copiedFor = firstInLog.getIndex();
             return RatisForms.at(copied);
         } catch (UnsupportedLevelException e) {
-            events.unsupported("the leader's checkpoint of Raft group " + checkpointer.group()
+            events.unsupported("the leader's snapshot of Raft group " + snapshotter.group()
                     + " requires a newer release: " + e.getMessage());
             throw e;
         } catch (IOException e) {
@@ -250,21 +249,18 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
                     .addKeyValue("group", id)
                     .addKeyValue("leader", leader.getId().toStringUtf8())
                     .setCause(e)
-                    .log("The leader's checkpoint can't be copied; the copy resumes with the leader's"
+                    .log("The leader's snapshot can't be copied; the copy resumes with the leader's"
                             + " next notification");
-            throw new CompletionException("the leader's checkpoint can't be copied", e);
+            throw new CompletionException("the leader's snapshot can't be copied", e);
         }
     }
 
-    /** Whether a leader has a checkpoint that is newer than the state of this replica. */
-    private boolean hasCheckpoint(RaftGroupMachine.Source leader) {
+    /** Whether a leader has a snapshot that is newer than the state of this replica. */
+    private boolean hasSnapshot(RaftGroupMachine.Source leader) {
         try {
-            return Checkpoint.read(leader.ask(machine.checkpointQuestion()))
-                            .at()
-                            .index()
-                    > lastApplied();
+            return Snapshot.read(leader.query(machine.snapshotQuery())).at().index() > lastApplied();
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("group", name()).setCause(e).log("The leader has no checkpoint to copy");
+            LOG.atDebug().addKeyValue("group", name()).setCause(e).log("The leader has no snapshot to copy");
             return false;
         }
     }
@@ -338,7 +334,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        events.failed(id, "the Raft log of " + checkpointer.group() + " can't be written", cause);
+        events.failed(id, "the Raft log of " + snapshotter.group() + " can't be written", cause);
     }
 
     @Override

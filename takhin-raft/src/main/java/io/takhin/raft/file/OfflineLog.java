@@ -103,9 +103,9 @@ public final class OfflineLog {
         return term;
     }
 
-    /** The position of the last entry, or of the newest checkpoint if that is later. */
-    public LogPosition end(Optional<LogPosition> checkpoint) {
-        return checkpoint.filter(at -> at.index() > last.index()).orElse(last);
+    /** The position of the last entry, or of the newest snapshot if that is later. */
+    public LogPosition end(Optional<LogPosition> snapshot) {
+        return snapshot.filter(at -> at.index() > last.index()).orElse(last);
     }
 
     /** The voters in the newest configuration. */
@@ -116,7 +116,7 @@ public final class OfflineLog {
     }
 
     /** The members without a vote in the newest configuration. */
-    public List<RaftMember> listeners() {
+    public List<RaftMember> learners() {
         return configuration == null
                 ? List.of()
                 : members(configuration.getConfigurationEntry().getListenersList());
@@ -130,9 +130,8 @@ public final class OfflineLog {
      * Appends a configuration with one voter in a new term, followed by entries with these contents. On disk on return.
      * The new term has no vote.
      */
-    public void force(RaftMember voter, Optional<LogPosition> checkpoint, List<ByteBuffer> commands)
-            throws IOException {
-        var end = end(checkpoint);
+    public void force(RaftMember voter, Optional<LogPosition> snapshot, List<ByteBuffer> commands) throws IOException {
+        var end = end(snapshot);
         long newTerm = Math.max(term, end.term()) + 1;
         var entries = new ArrayList<LogEntryProto>();
         var conf = LogEntryProto.newBuilder();

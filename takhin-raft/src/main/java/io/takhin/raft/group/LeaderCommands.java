@@ -45,18 +45,18 @@ final class LeaderCommands {
     void change(
             RaftMember leader,
             List<RaftMember> voters,
-            List<RaftMember> listeners,
+            List<RaftMember> learners,
             List<RaftMember> newVoters,
-            List<RaftMember> newListeners)
+            List<RaftMember> newLearners)
             throws IOException {
-        int priority = priority(union(voters, listeners), union(newVoters, newListeners));
-        // Always send both complete lists: the incremental mode drops listeners, and the array methods drop voters.
+        int priority = priority(union(voters, learners), union(newVoters, newLearners));
+        // Always send both complete lists: the incremental mode drops learners, and the array methods drop voters.
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(peers(voters, priority))
-                .setListenersInCurrentConf(peers(listeners, priority))
+                .setListenersInCurrentConf(peers(learners, priority))
                 .setServersInNewConf(peers(newVoters, priority))
-                .setListenersInNewConf(peers(newListeners, priority))
+                .setListenersInNewConf(peers(newLearners, priority))
                 .build();
         var request =
                 new SetConfigurationRequest(clientId, RatisForms.id(leader), group, calls.incrementAndGet(), arguments);
@@ -115,8 +115,8 @@ final class LeaderCommands {
         return moved ? 1 - Math.min(current, 1) : current;
     }
 
-    private static List<RaftMember> union(List<RaftMember> voters, List<RaftMember> listeners) {
-        return Stream.concat(voters.stream(), listeners.stream()).toList();
+    private static List<RaftMember> union(List<RaftMember> voters, List<RaftMember> learners) {
+        return Stream.concat(voters.stream(), learners.stream()).toList();
     }
 
     private static List<RaftPeer> peers(List<RaftMember> members, int priority) {

@@ -161,7 +161,7 @@ public class RaftReplica {
         return division().getRaftLog().getLastCommittedIndex();
     }
 
-    /** The index of the last entry in the log, or of the checkpoint that the log continues from. */
+    /** The index of the last entry in the log, or of the snapshot that the log continues from. */
     public final long lastEntry() {
         return division().getRaftLog().getNextIndex() - 1;
     }
@@ -243,7 +243,7 @@ public class RaftReplica {
 
     /** All members, including non-voting ones. */
     public final List<RaftMember> members() {
-        return Stream.concat(voters().stream(), listeners().stream()).toList();
+        return Stream.concat(voters().stream(), learners().stream()).toList();
     }
 
     /** The voters according to the last configuration entry in this node's log. */
@@ -252,7 +252,7 @@ public class RaftReplica {
     }
 
     /** The non-voting members according to that entry. */
-    public final List<RaftMember> listeners() {
+    public final List<RaftMember> learners() {
         return members(division().getRaftConf().getAllPeers(RaftPeerRole.LISTENER));
     }
 
@@ -270,7 +270,9 @@ public class RaftReplica {
         return membershipIndex() <= division().getInfo().getLastAppliedIndex();
     }
 
-    /** The role of this node: {@code leader}, {@code follower}, {@code candidate} or {@code listener}. */
+    /**
+     * The role of this node: {@code leader}, {@code follower}, {@code candidate}, or {@code listener} for a learner.
+     */
     public final String role() {
         return division().getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT);
     }
@@ -338,7 +340,7 @@ public class RaftReplica {
     }
 
     /**
-     * Makes the leader change the members to these, if the present ones are {@code voters} and {@code listeners}.
+     * Makes the leader change the members to these, if the present ones are {@code voters} and {@code learners}.
      * Returns when the new membership is committed. If nothing changes, returns when the leader confirms that no change
      * is in progress. Blocks.
      *
@@ -348,11 +350,11 @@ public class RaftReplica {
     public final void changeMembers(
             RaftMember leader,
             List<RaftMember> voters,
-            List<RaftMember> listeners,
+            List<RaftMember> learners,
             List<RaftMember> newVoters,
-            List<RaftMember> newListeners)
+            List<RaftMember> newLearners)
             throws IOException {
-        leaderCommands.change(leader, voters, listeners, newVoters, newListeners);
+        leaderCommands.change(leader, voters, learners, newVoters, newLearners);
     }
 
     /**

@@ -45,7 +45,7 @@ public final class RaftSettings {
         // Back-pressure: further writes are refused with ResourceUnavailable, which clients see as OVERLOADED.
         RaftServerConfigKeys.Write.setElementLimit(p, 4096);
         RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf(PENDING_BYTES_MAX));
-        // Checkpoints are triggered by bytes and time, not by the number of entries.
+        // Snapshots are triggered by bytes and time, not by the number of entries.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
         // Retries are detected by producer ids; the cache would keep 0.3 KB for each request on every member.
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, seconds(1));
@@ -90,7 +90,7 @@ public final class RaftSettings {
         // from the next heartbeat.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
         // Otherwise a dead follower would keep the log from being purged until the disk is full. A follower that
-        // returns late copies a checkpoint.
+        // returns late copies a snapshot.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
         // A purge only closes and deletes whole files, so it can run often.
         RaftServerConfigKeys.Log.setPurgeGap(p, 16);
@@ -112,7 +112,7 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10, 100ms,20, 300ms,100000000");
         // Composing reduces the throughput of large entries by a third (HDDS-14874).
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
-        // The state machine copies checkpoints itself: resumable, and without holding the server's monitor.
+        // The state machine copies snapshots itself: resumable, and without holding the server's monitor.
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, false);
     }
 

@@ -37,7 +37,7 @@ public final class ReplicaMaintenance {
         this.states = states;
     }
 
-    /** Purges the log up to the newest checkpoint; a failure is retried after the next checkpoint. */
+    /** Purges the log up to the newest snapshot; a failure is retried after the next snapshot. */
     public void purgeLog() {
         if (node.findDivision(id)
                 .filter(known -> known.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
@@ -57,8 +57,8 @@ public final class ReplicaMaintenance {
         });
     }
 
-    /** Makes Ratis adopt a checkpoint copied from a leader, if it has not adopted it yet. */
-    public void adoptCopiedCheckpoint() {
+    /** Makes Ratis adopt a snapshot copied from a leader, if it has not adopted it yet. */
+    public void installCopiedSnapshot() {
         var first = states.unadopted();
         if (first.isPresent()) {
             try {
@@ -67,7 +67,7 @@ public final class ReplicaMaintenance {
                 LOG.atWarn()
                         .addKeyValue("group", states.name())
                         .setCause(e)
-                        .log("A copied checkpoint could not be adopted; this will be retried");
+                        .log("A copied snapshot could not be adopted; this will be retried");
             }
         }
     }

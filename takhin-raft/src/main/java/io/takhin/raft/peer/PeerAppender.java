@@ -37,7 +37,7 @@ final class PeerAppender extends LogAppenderBase {
     /** One request is on the link and one on the follower's disk; the others cover the latency of the link. */
     private static final int WINDOW = 8;
 
-    /** Interval between notifications that the log starts later, while the follower copies a checkpoint. */
+    /** Interval between notifications that the log starts later, while the follower copies a snapshot. */
     private static final long NOTIFY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Fits into an empty socket buffer, so that sending does not block. */
@@ -47,7 +47,7 @@ final class PeerAppender extends LogAppenderBase {
     private final AppenderConnection heartbeats;
     private final AppendBackoff backoff;
     private final InFlightRequests inFlight = new InFlightRequests();
-    private final CheckpointNotifier checkpoints;
+    private final SnapshotNotifier snapshots;
     private final CommitIndexNotifier commits;
     private final AppendReplyHandler replies;
     private final AtomicBoolean signaled = new AtomicBoolean();
@@ -68,7 +68,7 @@ final class PeerAppender extends LogAppenderBase {
         this.entries = new AppenderConnection(rpc, follower, "entries");
         this.heartbeats = new AppenderConnection(rpc, follower, "beats");
         this.backoff = new AppendBackoff(division.getRaftServer().getProperties());
-        this.checkpoints = new CheckpointNotifier(this, rpc);
+        this.snapshots = new SnapshotNotifier(this, rpc);
         this.commits = new CommitIndexNotifier(this, rpc.watch());
         this.replies = new AppendReplyHandler(this, inFlight, commits, this::getNextIndexForInconsistency, this::wake);
     }
@@ -156,8 +156,8 @@ final class PeerAppender extends LogAppenderBase {
     }
 
     /**
-     * A follower whose checkpoint ends right before the leader's log needs only entries. Ratis 3.3.0 would notify it
-     * about that checkpoint forever (RATIS-2500).
+     * A follower whose snapshot ends right before the leader's log needs only entries. Ratis 3.3.0 would notify it
+     * about that snapshot forever (RATIS-2500).
      */
     @Override
     public boolean shouldInstallSnapshot(boolean notification) {
@@ -190,7 +190,7 @@ final class PeerAppender extends LogAppenderBase {
                 var first = shouldNotifyToInstallSnapshot();
                 if (first != null) {
                     heartbeatWhenDue();
-                    return checkpoints.send(first) ? NOTIFY_NANOS : 0;
+                    return snapshots.send(first) ? NOTIFY_NANOS : 0;
                 }
                 if (inFlight.size() < WINDOW) {
                     send(newAppendEntriesRequest(calls.get(), false));
@@ -253,7 +253,7 @@ final class PeerAppender extends LogAppenderBase {
             getFollower()
                     .setNextIndex(
                             requested.orElse(Math.max(matched, failure.get().firstIndex())));
-            // A follower that copies a checkpoint answers each request in this way.
+            // A follower that copies a snapshot answers each request in this way.
             failed(null);
         } else if (inFlight.oldest()
                 .filter(sent -> sent.isOlderThan(AppenderConnection.SILENT_NANOS))

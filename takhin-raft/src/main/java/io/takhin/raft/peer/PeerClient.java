@@ -67,7 +67,7 @@ public final class PeerClient implements AutoCloseable {
         try {
             var connection = connection(peer);
             return (watch.gate().knowsTypedMessages()
-                            ? connection.ask(message)
+                            ? connection.call(message)
                             : sendAsRequest(connection, peer, message))
                     .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .whenComplete((_, failure) -> {

@@ -99,7 +99,7 @@ final class PeerConnection implements AutoCloseable {
     }
 
     /** Sends a message, like {@link #call}. */
-    CompletableFuture<byte[]> ask(PeerMessage message) {
+    CompletableFuture<byte[]> call(PeerMessage message) {
         return send(call -> channel.write(message.kind().frame(), call, message.groupBytes(), message.content()))
                 .thenApply(PeerFrame::body);
     }

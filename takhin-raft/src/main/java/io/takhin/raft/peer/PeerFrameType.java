@@ -21,7 +21,7 @@ enum PeerFrameType {
     /** {@code TransferLeadershipRequestProto}. */
     TRANSFER(8, PeerFrameType.SMALL),
     /** A {@link PeerMessage}: a question about the node or its replica. */
-    QUESTION(9, PeerChannel.FRAME_BYTES_MAX),
+    QUERY(9, PeerChannel.FRAME_BYTES_MAX),
     /** A {@link PeerMessage}: an entry to propose. */
     PROPOSAL(10, PeerChannel.FRAME_BYTES_MAX),
     /** A {@link PeerMessage}: a request between protocol handlers. */

@@ -29,7 +29,7 @@ public record PeerMessage(Kind kind, UUID group, ByteBuffer content) {
     /** What a message asks for. */
     public enum Kind {
         /** A question about the node or its replica, in JSON. */
-        QUESTION(1, PeerFrameType.QUESTION),
+        QUERY(1, PeerFrameType.QUERY),
         /** To propose an entry. */
         PROPOSAL(2, PeerFrameType.PROPOSAL),
         /** A request between the protocol handlers of two nodes. */

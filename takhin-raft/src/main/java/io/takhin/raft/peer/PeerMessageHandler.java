@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 public interface PeerMessageHandler {
 
     /** Whether nodes that are not members of the cluster may ask this question. */
-    boolean isPublic(ByteBuffer question);
+    boolean isPublic(ByteBuffer query);
 
     /**
      * Answers a message. Called on the connection's thread in the order of the messages; the sender's next messages

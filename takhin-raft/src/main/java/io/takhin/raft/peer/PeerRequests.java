@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Raft, a server votes regardless of its own configuration (Raft §6), so this node does. It answers a pre-vote, which
  * changes nothing, and participates from the first real election on.
  *
- * <p><b>A configuration with a checkpoint.</b> Ratis drops its current configuration before it adopts the received one.
+ * <p><b>A configuration with a snapshot.</b> Ratis drops its current configuration before it adopts the received one.
  * An election in between finds that this node is not a member, and stops the group. Each notification that the log
  * starts later carries a configuration, usually the current one, sometimes from a former leader. In these cases it is
  * removed from the request.
@@ -119,10 +119,10 @@ final class PeerRequests {
     private static TermIndex last(RaftServer.Division division) {
         try {
             var last = division.getRaftLog().getLastEntryTermIndex();
-            var checkpoint = division.getStateMachine().getLatestSnapshot();
+            var snapshot = division.getStateMachine().getLatestSnapshot();
             return last != null
                     ? last
-                    : checkpoint != null ? checkpoint.getTermIndex() : TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
+                    : snapshot != null ? snapshot.getTermIndex() : TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
         } catch (IllegalStateException e) {
             LOG.atDebug().setCause(e).log("The log of a group is not open yet");
             return TermIndex.valueOf(Long.MAX_VALUE, Long.MAX_VALUE);

@@ -85,23 +85,24 @@ final class PeerServer implements RaftServerRpc, RaftServerAsynchronousProtocol 
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return ask(PeerFrameType.VOTE, request, request.getServerRequest(), RequestVoteReplyProto.parser());
+        return call(PeerFrameType.VOTE, request, request.getServerRequest(), RequestVoteReplyProto.parser());
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        return ask(PeerFrameType.APPEND, request, request.getServerRequest(), AppendEntriesReplyProto.parser());
+        return call(PeerFrameType.APPEND, request, request.getServerRequest(), AppendEntriesReplyProto.parser());
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        return ask(PeerFrameType.INSTALL, request, request.getServerRequest(), InstallSnapshotReplyProto.parser());
+        return call(PeerFrameType.INSTALL, request, request.getServerRequest(), InstallSnapshotReplyProto.parser());
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return ask(PeerFrameType.ELECTION, request, request.getServerRequest(), StartLeaderElectionReplyProto.parser());
+        return call(
+                PeerFrameType.ELECTION, request, request.getServerRequest(), StartLeaderElectionReplyProto.parser());
     }
 
     @Override
@@ -121,7 +122,7 @@ final class PeerServer implements RaftServerRpc, RaftServerAsynchronousProtocol 
                 .orTimeout(timeout.toLong(TimeUnit.MILLISECONDS), TimeUnit.MILLISECONDS);
     }
 
-    private <T> T ask(PeerFrameType kind, MessageLite request, RaftRpcRequestProto header, Parser<T> parser)
+    private <T> T call(PeerFrameType kind, MessageLite request, RaftRpcRequestProto header, Parser<T> parser)
             throws IOException {
         try {
             return send(kind, request, header, parser)

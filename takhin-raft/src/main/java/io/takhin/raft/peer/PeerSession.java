@@ -183,7 +183,7 @@ final class PeerSession implements AutoCloseable {
                 handleSeparately(
                         channel, frame, () -> reply(port.requests().server().transferLeadershipAsync(request)));
             }
-            case QUESTION -> take(channel, caller, frame, PeerMessage.Kind.QUESTION);
+            case QUERY -> take(channel, caller, frame, PeerMessage.Kind.QUERY);
             case PROPOSAL -> take(channel, caller, frame, PeerMessage.Kind.PROPOSAL);
             case CALL -> take(channel, caller, frame, PeerMessage.Kind.CALL);
             case ANSWER, FAILURE -> throw new PeerProtocolException("an answer without a request");

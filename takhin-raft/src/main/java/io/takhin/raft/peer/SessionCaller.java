@@ -68,7 +68,7 @@ interface SessionCaller {
 
         @Override
         public void check(PeerMessage message) throws PeerRefusalException {
-            boolean allowed = message.kind() == PeerMessage.Kind.QUESTION && handler.isPublic(message.content());
+            boolean allowed = message.kind() == PeerMessage.Kind.QUERY && handler.isPublic(message.content());
             if (!allowed && !gate.isMember(identity)) {
                 throw new PeerRefusalException(this + " is not a member, and may only ask for the cluster's status");
             }

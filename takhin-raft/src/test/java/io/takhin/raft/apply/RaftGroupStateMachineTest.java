@@ -2,8 +2,8 @@ package io.takhin.raft.apply;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.raft.checkpoint.CheckpointDirectory;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.SnapshotDirectory;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -23,12 +23,12 @@ class RaftGroupStateMachineTest {
     @Test
     void aCopyThatCannotStartIsReportedAsFailedSoThatTheLeaderNotifiesAgain() {
         // Given
-        var checkpointer = new Checkpointer("test", new CheckpointDirectory(Path.of("none")), Runnable::run, () -> {});
+        var snapshotter = new Snapshotter("test", new SnapshotDirectory(Path.of("none")), Runnable::run, () -> {});
         var states = new RaftGroupStateMachine(
                 UUID.randomUUID(),
                 new RaftGroupStateMachine.Parts(
                         neverCalled(RaftGroupMachine.class),
-                        checkpointer,
+                        snapshotter,
                         _ -> {
                             throw new RejectedExecutionException("stopping");
                         },

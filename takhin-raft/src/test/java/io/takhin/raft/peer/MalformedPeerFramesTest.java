@@ -67,7 +67,7 @@ class MalformedPeerFramesTest {
 
     private static final int FRAMES_DEFAULT = 2_000;
     private static final int BESIDE_EVERY = 100;
-    private static final int PATIENCE_MS = 20_000;
+    private static final int AWAIT_TIMEOUT_MS = 20_000;
     private static final RaftGroupId ATTACKED = RaftGroupId.valueOf(new UUID(5, 6));
     private static final RaftGroupId BESIDE = RaftGroupId.valueOf(new UUID(7, 8));
     private static final ClientId CLIENT = ClientId.randomId();
@@ -108,7 +108,7 @@ class MalformedPeerFramesTest {
                 .build();
         server.start();
         server.groupManagement(GroupManagementRequest.newAdd(CLIENT, peer.getId(), 1, RaftGroup.valueOf(BESIDE, peer)));
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(AWAIT_TIMEOUT_MS);
         while (!server.getDivision(BESIDE).getInfo().isLeaderReady()) {
             assertTrue(System.nanoTime() < deadline, "no leader");
             Thread.onSpinWait();
@@ -195,10 +195,10 @@ class MalformedPeerFramesTest {
     private void assertServes(int frame, long seed) throws Exception {
         var text = "frame " + frame + ", seed " + seed;
         var write = server.submitClientRequestAsync(request(BESIDE, text, RaftClientRequest.writeRequestType()));
-        assertTrue(write.get(PATIENCE_MS, TimeUnit.MILLISECONDS).isSuccess(), text);
-        var question = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        var answer = client.send(member, new PeerMessage(PeerMessage.Kind.QUESTION, BESIDE.getUuid(), question))
-                .get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+        assertTrue(write.get(AWAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS).isSuccess(), text);
+        var query = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+        var answer = client.send(member, new PeerMessage(PeerMessage.Kind.QUERY, BESIDE.getUuid(), query))
+                .get(AWAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         assertEquals(text, new String(answer, StandardCharsets.UTF_8));
     }
 
@@ -215,8 +215,8 @@ class MalformedPeerFramesTest {
 
     private Socket connect() throws IOException {
         var socket = new Socket();
-        socket.setSoTimeout(PATIENCE_MS);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PATIENCE_MS);
+        socket.setSoTimeout(AWAIT_TIMEOUT_MS);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), AWAIT_TIMEOUT_MS);
         socket.getOutputStream().write(handshake());
         return socket;
     }
@@ -292,7 +292,7 @@ class MalformedPeerFramesTest {
                 .setClientId(CLIENT.toByteString());
         var message = ByteBuffer.allocate(40).putLong(5).putLong(6).putInt(7).array();
         return Map.ofEntries(
-                entry(PeerFrameType.QUESTION, message),
+                entry(PeerFrameType.QUERY, message),
                 entry(PeerFrameType.PROPOSAL, message),
                 entry(PeerFrameType.CALL, message),
                 entry(

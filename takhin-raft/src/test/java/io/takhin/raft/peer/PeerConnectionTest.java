@@ -58,8 +58,8 @@ class PeerConnectionTest {
     @Test
     void bringsEachAnswerToWhoAsked() throws Exception {
         // Given
-        var first = ask(entry(1, new byte[0]));
-        var second = ask(entry(2, new byte[0]));
+        var first = call(entry(1, new byte[0]));
+        var second = call(entry(2, new byte[0]));
 
         // When: the answers arrive in reverse order
         long one = peer.read().call();
@@ -77,7 +77,7 @@ class PeerConnectionTest {
         // Given
         var payload = new byte[8 << 20];
         new Random(7).nextBytes(payload);
-        var asked = CompletableFuture.completedFuture(entry(1, payload)).thenComposeAsync(this::ask);
+        var asked = CompletableFuture.completedFuture(entry(1, payload)).thenComposeAsync(this::call);
 
         // When
         var frame = peer.read();
@@ -97,13 +97,13 @@ class PeerConnectionTest {
         assertEquals("soon", refusal(new ServerNotReadyException("soon"), PeerNotReadyException.class));
 
         // Then
-        var next = ask(entry(2, new byte[0]));
+        var next = call(entry(2, new byte[0]));
         answer(peer.read().call(), entry(3, new byte[0]));
         assertEquals(3, next.get().getIndex());
     }
 
     private <T extends Throwable> String refusal(Exception why, Class<T> heard) throws IOException {
-        var refused = ask(entry(1, new byte[0]));
+        var refused = call(entry(1, new byte[0]));
         peer.fail(peer.read().call(), why);
         return assertInstanceOf(
                         heard,
@@ -114,8 +114,8 @@ class PeerConnectionTest {
     @Test
     void failsAllThatWaitWhenItBreaks() throws Exception {
         // Given
-        var one = ask(entry(1, new byte[0]));
-        var two = ask(entry(2, new byte[0]));
+        var one = call(entry(1, new byte[0]));
+        var two = call(entry(2, new byte[0]));
         peer.read();
 
         // When
@@ -125,7 +125,7 @@ class PeerConnectionTest {
         assertThrows(ExecutionException.class, one::get);
         assertThrows(ExecutionException.class, two::get);
         assertFalse(connection.isOpen());
-        assertThrows(ExecutionException.class, ask(entry(3, new byte[0]))::get);
+        assertThrows(ExecutionException.class, call(entry(3, new byte[0]))::get);
     }
 
     @Test
@@ -150,7 +150,7 @@ class PeerConnectionTest {
     void staysOpenWhenAThreadThatWasInterruptedAsks() throws Exception {
         // When
         Thread.currentThread().interrupt();
-        var asked = ask(entry(1, new byte[0]));
+        var asked = call(entry(1, new byte[0]));
         boolean interrupted = Thread.interrupted();
 
         // Then
@@ -175,7 +175,7 @@ class PeerConnectionTest {
         }
     }
 
-    private CompletableFuture<LogEntryProto> ask(LogEntryProto request) {
+    private CompletableFuture<LogEntryProto> call(LogEntryProto request) {
         return connection.call(PeerFrameType.APPEND, request, LogEntryProto.parser());
     }
 

@@ -14,8 +14,8 @@ final class PeerFixture {
     /** Answers no message; nodes outside the cluster may ask "?". */
     static final PeerMessageHandler SILENT = new PeerMessageHandler() {
         @Override
-        public boolean isPublic(ByteBuffer question) {
-            return question.equals(ByteBuffer.wrap(new byte[] {'?'}));
+        public boolean isPublic(ByteBuffer query) {
+            return query.equals(ByteBuffer.wrap(new byte[] {'?'}));
         }
 
         @Override
@@ -27,7 +27,7 @@ final class PeerFixture {
     /** Answers each message with its content. */
     static final PeerMessageHandler ECHO = new PeerMessageHandler() {
         @Override
-        public boolean isPublic(ByteBuffer question) {
+        public boolean isPublic(ByteBuffer query) {
             return false;
         }
 

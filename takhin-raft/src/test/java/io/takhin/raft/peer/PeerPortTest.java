@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PeerPortTest {
 
     private static final int ROUNDS = 50;
-    private static final int PATIENCE_MS = 5_000;
+    private static final int AWAIT_TIMEOUT_MS = 5_000;
 
     private static final PeerGate GATE = PeerGate.open(PeerFixture.member(1));
 
@@ -75,7 +75,7 @@ class PeerPortTest {
             var answer = peer.call(PeerFrameType.VOTE, request, RequestVoteReplyProto.parser());
 
             // Then: it gets an answer, even if no Raft server runs yet
-            assertThrows(ExecutionException.class, () -> answer.get(PATIENCE_MS, TimeUnit.MILLISECONDS));
+            assertThrows(ExecutionException.class, () -> answer.get(AWAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS));
             assertTrue(peer.isOpen());
             assertEquals(-1, next(silent.getFirst()), "the oldest gave way");
             elsewhere.setSoTimeout(100);
@@ -93,8 +93,8 @@ class PeerPortTest {
     private static Socket connect(InetSocketAddress to, String from) throws IOException {
         var socket = new Socket();
         socket.bind(new InetSocketAddress(from, 0));
-        socket.setSoTimeout(PATIENCE_MS);
-        socket.connect(to, PATIENCE_MS);
+        socket.setSoTimeout(AWAIT_TIMEOUT_MS);
+        socket.connect(to, AWAIT_TIMEOUT_MS);
         return socket;
     }
 
@@ -103,8 +103,8 @@ class PeerPortTest {
         try {
             while (true) {
                 var connection = new Socket();
-                connection.setSoTimeout(PATIENCE_MS);
-                connection.connect(address, PATIENCE_MS);
+                connection.setSoTimeout(AWAIT_TIMEOUT_MS);
+                connection.connect(address, AWAIT_TIMEOUT_MS);
                 connections.add(connection);
                 first.complete(connection);
             }

@@ -91,7 +91,7 @@ class PeerServerTest {
 
     private final class Answering implements PeerMessageHandler {
         @Override
-        public boolean isPublic(ByteBuffer question) {
+        public boolean isPublic(ByteBuffer query) {
             return false;
         }
 
@@ -177,7 +177,7 @@ class PeerServerTest {
     @Test
     void answersReceivedMessagesBeforeItCloses() throws Exception {
         // Given
-        var answer = client.send(peer, message(PeerMessage.Kind.QUESTION, GROUP));
+        var answer = client.send(peer, message(PeerMessage.Kind.QUERY, GROUP));
         assertTrue(asked.await(30, TimeUnit.SECONDS));
 
         // When
@@ -191,7 +191,7 @@ class PeerServerTest {
         mayAnswer.countDown();
 
         // Then
-        assertEquals("QUESTION ann", text(answer));
+        assertEquals("QUERY ann", text(answer));
         closing.get(30, TimeUnit.SECONDS);
     }
 
@@ -199,7 +199,7 @@ class PeerServerTest {
     void reportsAnUnknownGroup() {
         for (var sender : List.of(client, old)) {
             // When
-            var answer = sender.send(peer, message(PeerMessage.Kind.QUESTION, new UUID(7, 8)));
+            var answer = sender.send(peer, message(PeerMessage.Kind.QUERY, new UUID(7, 8)));
 
             // Then
             var failure = assertThrows(ExecutionException.class, answer::get);

@@ -29,9 +29,8 @@ class SessionCallerTest {
     @Test
     void aNodeWithoutAClusterOnlyAsksForItsStatus() {
         assertThrows(PeerRefusalException.class, () -> stranger.check(from(2)));
-        assertDoesNotThrow(() -> stranger.check(message(PeerMessage.Kind.QUESTION, "?")));
-        assertThrows(
-                PeerRefusalException.class, () -> stranger.check(message(PeerMessage.Kind.QUESTION, "the records?")));
+        assertDoesNotThrow(() -> stranger.check(message(PeerMessage.Kind.QUERY, "?")));
+        assertThrows(PeerRefusalException.class, () -> stranger.check(message(PeerMessage.Kind.QUERY, "the records?")));
         for (var kind : List.of(PeerMessage.Kind.PROPOSAL, PeerMessage.Kind.CALL)) {
             assertThrows(PeerRefusalException.class, () -> stranger.check(message(kind, "?")));
         }

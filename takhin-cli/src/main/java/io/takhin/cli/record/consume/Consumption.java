@@ -60,7 +60,7 @@ final class Consumption {
             while (!passes.isEmpty()) {
                 var pass = passes.remove();
                 try (var stream =
-                        new LastingStream(client, pass.request(), openTimeout, this::leftNs, invocation::note)) {
+                        new ResumableStream(client, pass.request(), openTimeout, this::leftNs, invocation::note)) {
                     if (pass.equals(first)) {
                         writer.start(sink);
                     }
@@ -88,7 +88,7 @@ final class Consumption {
     }
 
     /** Copies records until the end is reached, and counts those of each range; false after a timeout. */
-    private boolean copy(LastingStream stream, List<Range> ranges, long[] found)
+    private boolean copy(ResumableStream stream, List<Range> ranges, long[] found)
             throws IOException, InterruptedException {
         while (true) {
             var frame = next(stream);
@@ -113,7 +113,7 @@ final class Consumption {
 
     /** The next batches, empty at the end, null after a timeout. Flushes the output before a longer wait. */
     @SuppressWarnings({"OptionalAssignedToNull", "NullableOptional"}) // three answers, of which two are the stream's
-    private @Nullable Optional<Frame.Batches> next(LastingStream stream) throws IOException, InterruptedException {
+    private @Nullable Optional<Frame.Batches> next(ResumableStream stream) throws IOException, InterruptedException {
         var wait = BUSY;
         while (true) {
             if (Thread.interrupted()) {
@@ -139,7 +139,7 @@ final class Consumption {
     }
 
     /** Prints the records in the requested range; true if enough records were printed. */
-    private boolean print(Frame.Batches frame, List<Range> ranges, LastingStream stream) throws IOException {
+    private boolean print(Frame.Batches frame, List<Range> ranges, ResumableStream stream) throws IOException {
         var range = ranges.get(frame.partition());
         long end = range.end() == null ? Long.MAX_VALUE : range.end();
         record.topic().set(range.topic().getBytes(StandardCharsets.UTF_8));

@@ -62,14 +62,14 @@ final class Connector implements AutoCloseable {
      *
      * @throws TakhinException if no endpoint accepts it
      */
-    <S> S stream(Deadline deadline, Opening<S> opening) {
+    <S> S stream(Deadline deadline, Opener<S> opener) {
         var round = round(deadline);
         while (true) {
             var connection = round.next();
             boolean opened = false;
             try {
                 register(connection);
-                var stream = opening.open(connection);
+                var stream = opener.open(connection);
                 opened = true;
                 return stream;
             } catch (TakhinException e) {
@@ -109,7 +109,7 @@ final class Connector implements AutoCloseable {
 
     /** Requests a stream on a new connection and waits for the response. */
     @FunctionalInterface
-    interface Opening<S> {
+    interface Opener<S> {
         S open(Connection connection) throws IOException;
     }
 

@@ -12,10 +12,10 @@ public final class MembersAdd {
             @Doc("The node's id.") String id,
             @Doc("Its Raft address, HOST:PORT.") String address,
 
-            @Doc("Whether to add it as a non-voting listener.")
+            @Doc("Whether to add it as a learner, a member without a vote.")
             boolean listener,
 
-            @Doc("Whether to keep it as a listener if it has not caught up by the deadline, instead of rolling back.")
+            @Doc("Whether to keep it as a learner if it has not caught up by the deadline, instead of rolling back.")
             boolean keepListener,
 
             @Doc("Whether to check the request without changing anything.")

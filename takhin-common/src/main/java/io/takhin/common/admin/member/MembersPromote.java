@@ -7,9 +7,9 @@ public final class MembersPromote {
 
     private MembersPromote() {}
 
-    @Doc("The listener to promote.")
+    @Doc("The learner to promote.")
     public record Request(
-            @Doc("The listener's id.") String id,
+            @Doc("The learner's id.") String id,
 
             @Doc("Whether to check the request without changing anything.")
             boolean dryRun) {}

@@ -25,7 +25,7 @@ public record RaftGroup(
         @Doc("Progress of the other members; reported only by the leader.")
         List<Follower> followers,
 
-        @Doc("Time of the newest checkpoint on this node, in ms since the epoch; 0 without one.")
+        @Doc("Time of the newest snapshot on this node, in ms since the epoch; 0 without one.")
         long checkpointAtMs,
 
         @Doc("What this replica has copied from other nodes outside the Raft log since it was opened, in bytes.")

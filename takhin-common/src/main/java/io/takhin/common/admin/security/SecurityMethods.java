@@ -89,14 +89,13 @@ public final class SecurityMethods {
     public static final AdminMethod<TokenRevoke.Request, TokenRevoke.Reply> TOKEN_REVOKE = new AdminMethod<>(
             "token.revoke", TokenRevoke.Request.class, TokenRevoke.Reply.class, CHANGE, "Revokes a token immediately.");
 
-    public static final AdminMethod<AuthorityCreate.Request, AuthorityCreate.Reply> AUTHORITY_CREATE =
-            new AdminMethod<>(
-                    "security.create-authority",
-                    AuthorityCreate.Request.class,
-                    AuthorityCreate.Reply.class,
-                    CHANGE,
-                    "Creates the certificate authority of an existing cluster, which then issues certificates to its"
-                            + " nodes.");
+    public static final AdminMethod<CaCreate.Request, CaCreate.Reply> CA_CREATE = new AdminMethod<>(
+            "security.create-authority",
+            CaCreate.Request.class,
+            CaCreate.Reply.class,
+            CHANGE,
+            "Creates the certificate authority of an existing cluster, which then issues certificates to its"
+                    + " nodes.");
 
     public static final AdminMethod<NodeTlsRequire.Request, NodeTlsRequire.Reply> NODE_TLS_REQUIRE = new AdminMethod<>(
             "security.require-node-tls",
@@ -138,7 +137,7 @@ public final class SecurityMethods {
                 TOKEN_CREATE,
                 TOKEN_LIST,
                 TOKEN_REVOKE,
-                AUTHORITY_CREATE,
+                CA_CREATE,
                 NODE_TLS_REQUIRE,
                 JOIN_TOKEN,
                 JOIN);

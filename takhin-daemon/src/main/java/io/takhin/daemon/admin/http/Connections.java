@@ -23,7 +23,7 @@ final class Connections {
 
     Connections(HttpLimits limits) {
         this.limits = limits;
-        this.slots = new ConnectionSlots<>(limits.connectionsMax(), limits.connectionsPerAddressMax(), Object::new);
+        this.slots = new ConnectionSlots<>(limits.maxConnections(), limits.maxConnectionsPerAddress(), Object::new);
     }
 
     /**
@@ -51,7 +51,7 @@ final class Connections {
 
     /** Counts a connection as a stream until {@link #streamEnded}; false if there are too many. */
     synchronized boolean streamStarted() {
-        int max = limits.connectionsMax() - Math.ceilDiv(limits.connectionsMax(), RESERVED_SHARE);
+        int max = limits.maxConnections() - Math.ceilDiv(limits.maxConnections(), RESERVED_SHARE);
         if (streams >= max) {
             return false;
         }

@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * Limits of an HTTP server.
  *
- * @param connectionsMax maximum number of connections; above it, a new one replaces an idle one, or gets status 503
- * @param connectionsPerAddressMax the same for connections from one IP address
+ * @param maxConnections maximum number of connections; above it, a new one replaces an idle one, or gets status 503
+ * @param maxConnectionsPerAddress the same for connections from one IP address
  * @param headTimeout time for a request's headers, from the first byte
  * @param bodyTimeout time for a request's body, unless the handler sets another
  * @param idleTimeout maximum time between requests
@@ -14,8 +14,8 @@ import java.time.Duration;
  * @param closeTimeout how long closing the server waits for requests in progress
  */
 public record HttpLimits(
-        int connectionsMax,
-        int connectionsPerAddressMax,
+        int maxConnections,
+        int maxConnectionsPerAddress,
         Duration headTimeout,
         Duration bodyTimeout,
         Duration idleTimeout,

@@ -1,8 +1,8 @@
 package io.takhin.daemon.admin.security;
 
 import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.PresentedAuthority;
-import io.takhin.common.admin.security.AuthorityCreate;
+import io.takhin.common.admin.client.PresentedCa;
+import io.takhin.common.admin.security.CaCreate;
 import io.takhin.common.admin.security.NodeTlsRequire;
 import io.takhin.common.admin.security.SecurityStatus;
 import io.takhin.common.admin.topic.Change;
@@ -71,15 +71,15 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
         return security.nodeTls() ? SecurityStatus.NodeTls.REQUIRED : SecurityStatus.NodeTls.AVAILABLE;
     }
 
-    public AuthorityCreate.Reply createAuthority(AuthorityCreate.Request request, Call call) {
+    public CaCreate.Reply createAuthority(CaCreate.Request request, Call call) {
         var image = call.read(backend.refresh(call.left()));
         var known = image.security().authority();
         if (known != null) {
-            return new AuthorityCreate.Reply(Change.UNCHANGED, certificates.hash(known));
+            return new CaCreate.Reply(Change.UNCHANGED, certificates.hash(known));
         }
         var authority = certificates.create(image.clusterId());
         call.change(backend.changeSecurity(new InstallAuthority(authority), call.options(false)));
-        return new AuthorityCreate.Reply(Change.CREATED, certificates.hash(authority));
+        return new CaCreate.Reply(Change.CREATED, certificates.hash(authority));
     }
 
     /**
@@ -120,7 +120,7 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
 
     private String problem(String address, Authority authority) {
         try {
-            var presented = PresentedAuthority.of(Endpoint.parse(address), PROBE_TIMEOUT);
+            var presented = PresentedCa.of(Endpoint.parse(address), PROBE_TIMEOUT);
             boolean matches = presented.isPresent() && presented.get().hash().equals(certificates.hash(authority));
             return matches ? "" : "has no certificate of the cluster yet";
         } catch (IOException e) {

@@ -60,7 +60,7 @@ public final class Streams {
             throw new IllegalArgumentException("no stream at " + exchange.path());
         }
         if (!exchange.stream(() -> handler.serve(exchange, permits))) {
-            throw TakhinException.of(ErrorCode.OVERLOADED, "too many streams; see admin.connectionsMax");
+            throw TakhinException.of(ErrorCode.OVERLOADED, "too many streams; see admin.maxConnections");
         }
     }
 

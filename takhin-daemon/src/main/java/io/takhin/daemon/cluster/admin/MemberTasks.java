@@ -166,7 +166,7 @@ public final class MemberTasks {
         monitor.followersAnswered(lag.led());
         registry.statusReceived(status());
         registry.updateMembers(own::configuration, monitor.statuses());
-        monitor.ask();
+        monitor.query();
         // That a member stops answering is not an event.
         groups.signals().clusterChanged();
     }

@@ -50,7 +50,7 @@ public final class RaftAdmin implements ClusterAdmin {
     private final MemberViews views;
     private final Verification verification;
     private final ReplicaHashes hashes;
-    private final CheckpointRequests checkpoints;
+    private final SnapshotRequests snapshots;
     private final FeatureLevels levels;
 
     /** Administration of a node's cluster. */
@@ -75,19 +75,19 @@ public final class RaftAdmin implements ClusterAdmin {
         this.recovery = new DataGroupRecovery(groups, monitor, metadata, tasks.placement, ids, peers);
         this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, tasks::status);
         this.verification = new Verification(locations, peers);
-        this.checkpoints = new CheckpointRequests(groups, locations, peers);
+        this.snapshots = new SnapshotRequests(groups, locations, peers);
         this.hashes = new ReplicaHashes(groups);
     }
 
     /** Answers a peer's question about a replica on this node; blocks. */
-    public byte[] answer(RaftGroupMember<?> group, ReplicaQuery question) throws IOException {
-        if (question instanceof ReplicaQuery.TakeCheckpoint take) {
-            return CheckpointRequests.answer(group, take);
+    public byte[] answer(RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
+        if (query instanceof ReplicaQuery.TakeCheckpoint take) {
+            return SnapshotRequests.answer(group, take);
         }
-        if (question instanceof ReplicaQuery.InspectLog inspect && group instanceof DataGroupMember data) {
+        if (query instanceof ReplicaQuery.InspectLog inspect && group instanceof DataGroupMember data) {
             return recovery.answer(data, inspect);
         }
-        return Verification.answer(hashes, group, question);
+        return Verification.answer(hashes, group, query);
     }
 
     @Override
@@ -151,8 +151,8 @@ public final class RaftAdmin implements ClusterAdmin {
     }
 
     @Override
-    public SnapshotCreate.Reply checkpoint(SnapshotCreate.Request request, Duration timeout) {
-        return checkpoints.take(request, timeout);
+    public SnapshotCreate.Reply snapshot(SnapshotCreate.Request request, Duration timeout) {
+        return snapshots.take(request, timeout);
     }
 
     /**

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Copies what a partition lacks up to the end offset in a leader's checkpoint. Partition logs have only committed
+ * Copies what a partition lacks up to the end offset in a leader's snapshot. Partition logs have only committed
  * records, so this log is a prefix of the leader's, or ends before it starts: only the missing records are copied, and
  * an interrupted copy resumes where it stopped.
  */
@@ -26,7 +26,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
 
     private static final int CRC_BYTES = 4;
 
-    /** Start offset reported for a partition that the leader has dropped since the checkpoint. */
+    /** Start offset reported for a partition that the leader has dropped since the snapshot. */
     private static final long DROPPED = -1;
     /** Start offset reported for a partition whose replica on the peer is offline. */
     private static final long OFFLINE = -2;
@@ -76,8 +76,8 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
     }
 
     /**
-     * The first offset to copy. Records that the leader has deleted since the checkpoint are not needed; later ones
-     * come through the Raft log.
+     * The first offset to copy. Records that the leader has deleted since the snapshot are not needed; later ones come
+     * through the Raft log.
      */
     private long firstOffset(PartitionState target) throws IOException {
         long leaderStart = leaderStart();
@@ -95,7 +95,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
     }
 
     private long leaderStart() throws IOException {
-        return ByteBuffer.wrap(ask(new ReplicaQuery.StartOffset(partition.topicId(), partition.partition())))
+        return ByteBuffer.wrap(query(new ReplicaQuery.StartOffset(partition.topicId(), partition.partition())))
                 .getLong();
     }
 
@@ -127,7 +127,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
     /** Complete batches from an offset on. */
     ByteBuffer records(long from) throws IOException {
         var chunk = ByteBuffer.wrap(
-                ask(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES)));
+                query(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES)));
         int crc = chunk.getInt();
         if (crc != crcOf(chunk)) {
             throw new IOException(
@@ -136,9 +136,9 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         return chunk.slice();
     }
 
-    private byte[] ask(ReplicaQuery question) throws IOException {
+    private byte[] query(ReplicaQuery query) throws IOException {
         try {
-            return leader.ask(RecordJson.toBytes(question));
+            return leader.query(RecordJson.toBytes(query));
         } catch (IOException e) {
             throw new UnreachableException(e);
         }

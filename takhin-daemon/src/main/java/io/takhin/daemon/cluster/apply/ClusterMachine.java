@@ -17,10 +17,10 @@ public interface ClusterMachine extends RaftGroupMachine {
     Optional<Rejection> problem(ByteBuffer entry);
 
     @Override
-    default byte[] checkpointQuestion() {
+    default byte[] snapshotQuery() {
         return RecordJson.toBytes(new ReplicaQuery.NewestCheckpoint());
     }
 
     /** Answers another node's question about the state, in JSON; may block. */
-    byte[] answer(ByteBuffer question) throws IOException;
+    byte[] answer(ByteBuffer query) throws IOException;
 }

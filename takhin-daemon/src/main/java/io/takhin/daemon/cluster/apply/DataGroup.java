@@ -8,10 +8,10 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.LevelMark;
 import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.port.FaultHandler;
@@ -42,10 +42,10 @@ public final class DataGroup implements ClusterMachine {
     private final FaultHandler faults;
     private final DataMachine machine;
     private final ReplicaCopies copies;
-    private final CheckpointInstaller installer;
+    private final SnapshotInstaller installer;
     private volatile DataGroupImage image;
-    /** The image of the newest checkpoint on disk. */
-    private volatile DataGroupImage checkpointed;
+    /** The image of the newest snapshot on disk. */
+    private volatile DataGroupImage snapshotted;
     /** The offline partitions whose logs were emptied to copy all records. Used by the thread that recovers. */
     private final Set<PartitionId> emptied = new HashSet<>();
 
@@ -57,8 +57,8 @@ public final class DataGroup implements ClusterMachine {
         this.faults = faults;
         this.machine = new DataMachine(replicas.store()::segmentBytes);
         this.image = DataGroupImage.empty(group);
-        this.checkpointed = image;
-        this.installer = new CheckpointInstaller(this::image, next -> image = next, replicas, signals);
+        this.snapshotted = image;
+        this.installer = new SnapshotInstaller(this::image, next -> image = next, replicas, signals);
     }
 
     /** The newest state. Thread-safe. */
@@ -80,7 +80,7 @@ public final class DataGroup implements ClusterMachine {
                 .flip();
     }
 
-    /** Reads the image of a checkpoint. */
+    /** Reads the image of a snapshot. */
     public static DataGroupImage imageOf(byte[] body) {
         return read(body).image();
     }
@@ -169,7 +169,7 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public boolean isWhole() {
-        return offline().stream().allMatch(id -> image.partition(id).equals(checkpointed.partition(id)));
+        return offline().stream().allMatch(id -> image.partition(id).equals(snapshotted.partition(id)));
     }
 
     /** Whether this node has all records of the group's partitions. Thread-safe. */
@@ -206,12 +206,12 @@ public final class DataGroup implements ClusterMachine {
 
             @Override
             public byte[] body() {
-                return RecordJson.toBytes(DataCheckpoint.of(taken, incomplete));
+                return RecordJson.toBytes(DataSnapshot.of(taken, incomplete));
             }
 
             @Override
             public void durable() throws IOException {
-                checkpointed = taken;
+                snapshotted = taken;
                 replicas.delete(taken.group(), deletable);
             }
         };
@@ -222,11 +222,11 @@ public final class DataGroup implements ClusterMachine {
         load(read(body));
     }
 
-    /** Restores the state of a checkpoint. The logs must be open. */
-    public void load(DataCheckpoint checkpoint) {
-        var incomplete = checkpoint.incomplete();
-        image = checkpoint.image();
-        checkpointed = image;
+    /** Restores the state of a snapshot. The logs must be open. */
+    public void load(DataSnapshot snapshot) {
+        var incomplete = snapshot.incomplete();
+        image = snapshot.image();
+        snapshotted = image;
         replicas.store()
                 .forEach(
                         image.partitions().filter(this::owns).toList(),
@@ -277,8 +277,8 @@ public final class DataGroup implements ClusterMachine {
     }
 
     @Override
-    public byte[] answer(ByteBuffer question) throws IOException {
-        var query = ReplicaQuery.read(question, RecordJson.Unknown.REFUSE);
+    public byte[] answer(ByteBuffer json) throws IOException {
+        var query = ReplicaQuery.read(json, RecordJson.Unknown.REFUSE);
         return query instanceof ReplicaQuery.TopicSizes
                 ? RecordJson.toBytes(new ReplicaQuery.Sizes(sizes()))
                 : new CatchUp.Answerer(replicas).answer(query);
@@ -299,9 +299,9 @@ public final class DataGroup implements ClusterMachine {
         return sizes;
     }
 
-    /** Reads the body of a checkpoint. */
-    public static DataCheckpoint read(byte[] body) {
+    /** Reads the body of a snapshot. */
+    public static DataSnapshot read(byte[] body) {
         LevelMark.check(body);
-        return RecordJson.read(body, DataCheckpoint.class, RecordJson.Unknown.IGNORE);
+        return RecordJson.read(body, DataSnapshot.class, RecordJson.Unknown.IGNORE);
     }
 }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The topics that are deleted by entries in the metadata group's log, as found at startup. Data groups that replay
- * their Raft logs from older checkpoints need no partition logs for these topics.
+ * their Raft logs from older snapshots need no partition logs for these topics.
  *
  * <p>The last entries of the log may not be committed. {@link Replicas#endReplay} therefore checks the topics again
  * after the node has caught up.
@@ -38,15 +38,15 @@ public final class DeletedTopics {
     }
 
     /**
-     * Reads the log after a checkpoint. Errors are ignored: the group reports them when it opens the log.
+     * Reads the log after a snapshot. Errors are ignored: the group reports them when it opens the log.
      *
-     * @param checkpoint the newest checkpoint of the metadata
+     * @param snapshot the newest snapshot of the metadata
      * @param current the directory of the metadata group's log
      */
-    public static DeletedTopics of(MetadataGroup.At checkpoint, Path current) {
+    public static DeletedTopics of(MetadataGroup.At snapshot, Path current) {
         var later = new HashSet<TopicId>();
         try {
-            RaftFiles.read(current, checkpoint.index() + 1, json -> {
+            RaftFiles.read(current, snapshot.index() + 1, json -> {
                 if (command(json) instanceof MetadataCommand.DeleteTopic(var id)) {
                     later.add(id);
                 }
@@ -57,7 +57,7 @@ public final class DeletedTopics {
                     .setCause(e)
                     .log("Could not read deletions from the metadata log");
         }
-        return new DeletedTopics(checkpoint.index(), checkpoint.image(), later);
+        return new DeletedTopics(snapshot.index(), snapshot.image(), later);
     }
 
     private static @Nullable MetadataCommand command(byte[] json) {

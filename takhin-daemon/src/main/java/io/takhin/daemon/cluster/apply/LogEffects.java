@@ -5,7 +5,7 @@ import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
 
-/** Applies the effects of entries and checkpoints to a partition's log. */
+/** Applies the effects of entries and snapshots to a partition's log. */
 final class LogEffects {
 
     private LogEffects() {}
@@ -19,7 +19,7 @@ final class LogEffects {
     }
 
     /**
-     * Removes records beyond the replayed state of a partition: they were written after the checkpoint, or before the
+     * Removes records beyond the replayed state of a partition: they were written after the snapshot, or before the
      * topic was dropped. Their entries are applied again.
      */
     static void place(ReplicaLog log, PartitionState state) throws IOException {

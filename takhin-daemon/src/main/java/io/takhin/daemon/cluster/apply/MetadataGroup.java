@@ -15,7 +15,7 @@ import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.port.metadata.MetadataStore;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class MetadataGroup implements ClusterMachine {
     public record At(long index, MetadataImage image) {}
 
     /**
-     * The body of a checkpoint.
+     * The body of a snapshot.
      *
      * @param featureLevel the level that it needs, null for the first one
      * @param events the events that create the image from an empty one
@@ -60,7 +60,7 @@ public final class MetadataGroup implements ClusterMachine {
         }
     }
 
-    /** Uses an open store. Its content is used only if it matches the checkpoint. */
+    /** Uses an open store. Its content is used only if it matches the snapshot. */
     public MetadataGroup(MetadataStore store, TopicConfigRules rules, FaultHandler faults) {
         this.store = store;
         this.rules = rules;
@@ -160,11 +160,11 @@ public final class MetadataGroup implements ClusterMachine {
             LOG.atError().addKeyValue("index", index).setCause(e).log("The metadata store could not be updated");
         }
         if (!events.isEmpty()) {
-            listeners.forEach(listener -> tell(listener, after));
+            listeners.forEach(listener -> notifyListener(listener, after));
         }
     }
 
-    private static void tell(Consumer<MetadataImage> listener, MetadataImage image) {
+    private static void notifyListener(Consumer<MetadataImage> listener, MetadataImage image) {
         try {
             listener.accept(image);
         } catch (RuntimeException e) {
@@ -209,7 +209,7 @@ public final class MetadataGroup implements ClusterMachine {
 
     @Override
     public void recover(History history) {
-        // A checkpoint does not depend on other files.
+        // A snapshot does not depend on other files.
     }
 
     @Override
@@ -228,44 +228,44 @@ public final class MetadataGroup implements ClusterMachine {
 
             @Override
             public void durable() {
-                // No other data belongs to the previous checkpoint.
+                // No other data belongs to the previous snapshot.
             }
         };
     }
 
     /**
-     * Starts from the newest checkpoint. After a clean shutdown the store already has its image; otherwise the store is
+     * Starts from the newest snapshot. After a clean shutdown the store already has its image; otherwise the store is
      * rebuilt.
      */
-    public void resume(Checkpoint checkpoint) {
-        long index = checkpoint.at().index();
-        if (store.matches(index, checkpoint.checksum())) {
+    public void resume(Snapshot snapshot) {
+        long index = snapshot.at().index();
+        if (store.matches(index, snapshot.checksum())) {
             var image = store.image();
             newest = new At(index, image);
-            listeners.forEach(listener -> tell(listener, image));
-            LOG.atInfo().addKeyValue("index", index).log("Using the stored metadata, which matches the checkpoint");
+            listeners.forEach(listener -> notifyListener(listener, image));
+            LOG.atInfo().addKeyValue("index", index).log("Using the stored metadata, which matches the snapshot");
         } else {
-            LOG.atInfo().addKeyValue("index", index).log("Rebuilding the stored metadata from the checkpoint");
-            load(index, checkpoint.body());
+            LOG.atInfo().addKeyValue("index", index).log("Rebuilding the stored metadata from the snapshot");
+            load(index, snapshot.body());
         }
     }
 
-    /** Allows the next start to use the store if nothing was applied after this checkpoint. */
-    public void suspend(Checkpoint checkpoint) {
-        long index = checkpoint.at().index();
+    /** Allows the next start to use the store if nothing was applied after this snapshot. */
+    public void suspend(Snapshot snapshot) {
+        long index = snapshot.at().index();
         if (isStored && newest.index <= index) {
-            store.matchCheckpoint(index, checkpoint.checksum());
+            store.matchCheckpoint(index, snapshot.checksum());
         }
     }
 
-    /** Resets the state to empty: without a checkpoint, everything is replayed from the log. */
+    /** Resets the state to empty: without a snapshot, everything is replayed from the log. */
     public void clear() {
         if (store.appliedIndex() != 0 || !store.image().equals(MetadataImage.EMPTY)) {
             store.reset(0, MetadataImage.EMPTY);
         }
     }
 
-    /** The metadata in the body of a checkpoint. */
+    /** The metadata in the body of a snapshot. */
     public static MetadataImage imageOf(byte[] body) {
         return MetadataImage.EMPTY.with(
                 RecordJson.read(body, Content.class, RecordJson.Unknown.REFUSE).events());
@@ -279,7 +279,7 @@ public final class MetadataGroup implements ClusterMachine {
             store.reset(index, image);
         }
         newest = new At(index, image);
-        listeners.forEach(listener -> tell(listener, image));
+        listeners.forEach(listener -> notifyListener(listener, image));
     }
 
     @Override
@@ -293,7 +293,7 @@ public final class MetadataGroup implements ClusterMachine {
     }
 
     @Override
-    public byte[] answer(ByteBuffer question) throws IOException {
+    public byte[] answer(ByteBuffer query) throws IOException {
         throw new IOException("the metadata group has no questions of its own");
     }
 }

@@ -44,11 +44,11 @@ public final class ReplicaCopies {
 
     /** A peer whose answers are counted and arrive within the limit. */
     RaftGroupMachine.Source from(RaftGroupMachine.Source peer) {
-        return question -> {
+        return query -> {
             if (ended) {
                 throw new IOException(ENDED);
             }
-            var answer = peer.ask(question);
+            var answer = peer.query(query);
             bytes.add(answer.length);
             try {
                 limit.await(answer.length);

@@ -11,20 +11,23 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Questions between replicas, outside the Raft log. */
+/**
+ * The RPCs between replicas that do not go through the Raft log. They are sent as JSON, so the names of these records
+ * and of their components are part of the wire format and must not change. Some call a snapshot a checkpoint.
+ */
 public sealed interface ReplicaQuery {
 
     /** Reads the question in a message. {@code unknown} says what happens to members of a later release. */
     static ReplicaQuery read(PeerMessage message, RecordJson.Unknown unknown) throws IOException {
-        if (message.kind() != PeerMessage.Kind.QUESTION) {
+        if (message.kind() != PeerMessage.Kind.QUERY) {
             throw new IOException("not a question");
         }
         return read(message.content(), unknown);
     }
 
     /** Whether nodes that are not members of the cluster may ask this question. */
-    static boolean isPublic(ByteBuffer question) {
-        return switch (read(question, RecordJson.Unknown.IGNORE)) {
+    static boolean isPublic(ByteBuffer query) {
+        return switch (read(query, RecordJson.Unknown.IGNORE)) {
             case Hello _, Admit _ -> true;
             case NewestCheckpoint _,
                     Records _,
@@ -47,7 +50,7 @@ public sealed interface ReplicaQuery {
         return RecordJson.read(bytes, ReplicaQuery.class, unknown);
     }
 
-    /** Requests the newest checkpoint on disk: term, index and body. */
+    /** Requests the newest snapshot on disk: term, index and body. */
     record NewestCheckpoint() implements ReplicaQuery {}
 
     /**
@@ -94,8 +97,8 @@ public sealed interface ReplicaQuery {
         }
     }
 
-    /** A request to a partition from a node without a replica; the answer is that of {@code PartitionAnswers}. */
-    record OnPartition(TopicId id, int partition, PartitionQuestion question) implements ReplicaQuery {}
+    /** A request to a partition from a node without a replica; the answer is that of {@code PartitionQueryHandler}. */
+    record OnPartition(TopicId id, int partition, PartitionQuery question) implements ReplicaQuery {}
 
     /** Requests the offset range of each partition that the leader has applied, for comparing all replicas. */
     record Extents() implements ReplicaQuery {}
@@ -104,7 +107,7 @@ public sealed interface ReplicaQuery {
     record Hash(long index, List<Extent> extents) implements ReplicaQuery {}
 
     /**
-     * Requests the progress of checkpoints. If the newest one ends before {@code index}, another one is started. The
+     * Requests the progress of snapshots. If the newest one ends before {@code index}, another one is started. The
      * answer is {@link Checkpointed}.
      */
     record TakeCheckpoint(long index) implements ReplicaQuery {}
@@ -113,8 +116,8 @@ public sealed interface ReplicaQuery {
      * Progress of a replica.
      *
      * @param applied the index of the last applied entry
-     * @param index the index of the newest checkpoint on disk, -1 without one
-     * @param problem why the last checkpoint failed, empty if it did not
+     * @param index the index of the newest snapshot on disk, -1 without one
+     * @param problem why the last snapshot failed, empty if it did not
      */
     record Checkpointed(long applied, long index, String problem) {}
 

@@ -4,16 +4,16 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.raft.apply.RaftGroupMachine;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 
 /**
  * One attempt to recover a data group's offline replicas, while another thread applies entries. Their logs are
- * reopened, restored to the newest checkpoint (or filled up to it from a peer), and brought up to date from the Raft
- * log. The entries since the checkpoint are decided again, which is cheap; only the offline logs are written.
+ * reopened, restored to the newest snapshot (or filled up to it from a peer), and brought up to date from the Raft log.
+ * The entries since the snapshot are decided again, which is cheap; only the offline logs are written.
  */
 final class ReplicaRecovery {
 
@@ -64,10 +64,10 @@ final class ReplicaRecovery {
 
     /** Tries to recover these partitions; those that fail stay offline with the new reason. */
     void run(Collection<PartitionId> offline) {
-        var checkpoint = history.checkpoint();
-        if (checkpoint.isPresent()) {
-            image = DataGroup.imageOf(checkpoint.get().body());
-            index = checkpoint.get().at().index();
+        var snapshot = history.snapshot();
+        if (snapshot.isPresent()) {
+            image = DataGroup.imageOf(snapshot.get().body());
+            index = snapshot.get().at().index();
         }
         for (var partition : offline) {
             newest.get().topic(partition.topicId()).ifPresent(placed -> open(placed.topic(), partition));
@@ -110,7 +110,7 @@ final class ReplicaRecovery {
             } else if (image.has(partition)) {
                 LogEffects.restore(log, state);
             }
-            // Otherwise an entry after the checkpoint creates the partition, or takes over its records.
+            // Otherwise an entry after the snapshot creates the partition, or takes over its records.
             logs.put(partition, log);
         } catch (IOException | RuntimeException e) {
             fail(partition, e);
@@ -128,7 +128,7 @@ final class ReplicaRecovery {
             try {
                 var source = new CatchUp(copies.from(peer), partition);
                 source.requirePresent();
-                if (history.checkpoint().isPresent()) {
+                if (history.snapshot().isPresent()) {
                     noteIncomplete(partition);
                 }
                 var replaced = replicas.store().repair(topic, partition, state, source::records);
@@ -176,16 +176,16 @@ final class ReplicaRecovery {
     }
 
     /**
-     * Notes in the newest checkpoint that a log lacks records. Otherwise a start during the copy would take what is
+     * Notes in the newest snapshot that a log lacks records. Otherwise a start during the copy would take what is
      * missing at its end for records that compaction has removed.
      */
     private void noteIncomplete(PartitionId partition) throws IOException {
-        var checkpoint = history.checkpoint().orElseThrow();
-        var content = DataGroup.read(checkpoint.body());
+        var snapshot = history.snapshot().orElseThrow();
+        var content = DataGroup.read(snapshot.body());
         var incomplete = new HashSet<>(content.incomplete());
         if (incomplete.add(partition)) {
-            var body = RecordJson.toBytes(DataCheckpoint.of(content.image(), incomplete));
-            history.amend(new Checkpoint(checkpoint.at(), body));
+            var body = RecordJson.toBytes(DataSnapshot.of(content.image(), incomplete));
+            history.amend(new Snapshot(snapshot.at(), body));
         }
     }
 
@@ -214,7 +214,7 @@ final class ReplicaRecovery {
                                 LogEffects.adopt(log, image.partition(id));
                             }));
                 case LogEffect.Drop drop -> {
-                    // The log is deleted when the group's next checkpoint is written.
+                    // The log is deleted when the group's next snapshot is written.
                 }
             }
         }

@@ -35,7 +35,7 @@ public final class Replicas {
     private final ReplicaStore store;
     /** The groups that have each topic open. Its monitor also guards changes of the store, which are rare. */
     private final Map<TopicId, Set<Integer>> holders = new HashMap<>();
-    /** The topics that each group has dropped but that its newest checkpoint may still include. */
+    /** The topics that each group has dropped but that its newest snapshot may still include. */
     private final Map<Integer, Map<TopicId, TopicState>> dropped = new HashMap<>();
     /**
      * The newest data group that has taken each log. Partitions move only to newer groups, which have higher numbers.
@@ -181,14 +181,14 @@ public final class Replicas {
     }
 
     /**
-     * Drops a topic for a group. Its records stay on disk until a checkpoint without the topic is written, because a
+     * Drops a topic for a group. Its records stay on disk until a snapshot without the topic is written, because a
      * restart from the previous one needs them.
      */
     synchronized void drop(int group, TopicState topic) {
         dropped.computeIfAbsent(group, _ -> new HashMap<>()).put(topic.id(), topic);
     }
 
-    /** The dropped topics of a group that a checkpoint taken now no longer includes. */
+    /** The dropped topics of a group that a snapshot taken now no longer includes. */
     synchronized List<TopicState> deletable(int group) {
         return List.copyOf(dropped.getOrDefault(group, Map.of()).values());
     }
@@ -214,7 +214,7 @@ public final class Replicas {
         }
     }
 
-    /** Deletes topics after a checkpoint of the group without them is on disk. */
+    /** Deletes topics after a snapshot of the group without them is on disk. */
     synchronized void delete(int group, List<TopicState> topics) throws IOException {
         for (var topic : topics) {
             var mine = dropped.getOrDefault(group, Map.of());

@@ -8,10 +8,10 @@ import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.Voters;
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.checkpoint.Checkpointer;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.Submitted;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -38,9 +38,9 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
         return replica.machine();
     }
 
-    /** The checkpoints of this replica. */
-    public final Checkpointer checkpointer() {
-        return replica.checkpointer();
+    /** The snapshots of this replica. */
+    public final Snapshotter snapshotter() {
+        return replica.snapshotter();
     }
 
     /**
@@ -81,7 +81,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
 
     /** The members according to the last configuration entry in this node's log. */
     public final Membership membership() {
-        return new Membership(addresses(voters()), addresses(listeners()));
+        return new Membership(addresses(voters()), addresses(learners()));
     }
 
     /** The voters according to that entry, with its index. */

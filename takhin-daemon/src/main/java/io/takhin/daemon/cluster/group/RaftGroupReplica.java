@@ -2,15 +2,15 @@ package io.takhin.daemon.cluster.group;
 
 import io.takhin.daemon.cluster.apply.ClusterMachine;
 import io.takhin.raft.apply.RaftGroupStateMachine;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.Snapshotter;
 
 /**
  * This node's replica of a Raft group before its server runs.
  *
  * @param machine its state
- * @param checkpointer its checkpoints
+ * @param snapshotter its snapshots
  * @param states applies entries to the state
  * @param <M> the type of its state
  */
 public record RaftGroupReplica<M extends ClusterMachine>(
-        M machine, Checkpointer checkpointer, RaftGroupStateMachine states) {}
+        M machine, Snapshotter snapshotter, RaftGroupStateMachine states) {}

@@ -11,15 +11,15 @@ import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.replica.DataCheckpoint;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.raft.apply.AppliedState;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupStateMachine;
-import io.takhin.raft.checkpoint.CheckpointDirectory;
-import io.takhin.raft.checkpoint.Checkpointer;
 import io.takhin.raft.file.RaftFiles;
+import io.takhin.raft.snapshot.SnapshotDirectory;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -77,34 +77,33 @@ public final class RaftGroupReplicas {
     private static <M extends ClusterMachine> RaftGroupReplica<M> group(
             UUID id, M machine, RaftOptions options, RaftGroupIds ids, NodeThreads threads, RaftGroupEvents events) {
         var name = ids.name(id);
-        var directory = new CheckpointDirectory(
-                options.directory().resolve("checkpoint").resolve(name));
-        var checkpointer = new Checkpointer(name, directory, threads.work(), () -> events.checkpointed(id));
+        var directory =
+                new SnapshotDirectory(options.directory().resolve("checkpoint").resolve(name));
+        var snapshotter = new Snapshotter(name, directory, threads.work(), () -> events.snapshotted(id));
         var limits = new AppliedState.Limits(
-                options.tuning().checkpointInterval().toNanos(),
-                options.tuning().checkpointBytes());
+                options.tuning().snapshotInterval().toNanos(), options.tuning().snapshotBytes());
         var states = new RaftGroupStateMachine(
-                id, new RaftGroupStateMachine.Parts(machine, checkpointer, threads.copies(), events, limits));
-        return new RaftGroupReplica<>(machine, checkpointer, states);
+                id, new RaftGroupStateMachine.Parts(machine, snapshotter, threads.copies(), events, limits));
+        return new RaftGroupReplica<>(machine, snapshotter, states);
     }
 
-    /** Restores logs and metadata from the newest checkpoints. Ratis replays the entries after them. */
+    /** Restores logs and metadata from the newest snapshots. Ratis replays the entries after them. */
     public void restore(LogStore.Progress progress) throws IOException {
-        var found = metadata.checkpointer().open();
+        var found = metadata.snapshotter().open();
         if (found.isPresent()) {
             metadata.machine().resume(found.get());
         } else {
             metadata.machine().clear();
         }
-        var checkpoints = new LinkedHashMap<DataGroup, DataCheckpoint>();
+        var snapshots = new LinkedHashMap<DataGroup, DataSnapshot>();
         for (var group : data) {
-            group.checkpointer()
+            group.snapshotter()
                     .open()
-                    .ifPresent(checkpoint -> checkpoints.put(group.machine(), DataGroup.read(checkpoint.body())));
+                    .ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
         }
         replicas.expect(DeletedTopics.of(metadata.machine().newest(), metadataLog));
-        replicas.open(checkpoints.values().stream().map(DataCheckpoint::image).toList(), progress);
-        checkpoints.forEach(DataGroup::load);
+        replicas.open(snapshots.values().stream().map(DataSnapshot::image).toList(), progress);
+        snapshots.forEach(DataGroup::load);
     }
 
     RaftGroupReplica<MetadataGroup> metadata() {

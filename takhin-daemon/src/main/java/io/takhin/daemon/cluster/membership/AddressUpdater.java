@@ -76,7 +76,7 @@ public record AddressUpdater(
     private Membership current(Membership members) {
         return new Membership(
                 members.voters().stream().map(this::current).toList(),
-                members.listeners().stream().map(this::current).toList());
+                members.learners().stream().map(this::current).toList());
     }
 
     /** This node does not know whether others reach it at its new address; the next leader updates that. */

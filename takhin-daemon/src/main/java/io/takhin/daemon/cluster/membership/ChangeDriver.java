@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * groups only, so that a new leader can continue.
  *
  * <p>Ratis stages a new node as a voter, which gets its vote when it has caught up. A new node is never added as a
- * listener first: Ratis 3.3.0 would not let it vote before its next restart.
+ * learner first: Ratis 3.3.0 would not let it vote before its next restart.
  */
 public final class ChangeDriver {
 

@@ -116,7 +116,7 @@ public final class DataGroupLocations {
                     .filter(member -> member.id() != metadata.nodeId())
                     .forEach(member -> {
                         // A member that misses it learns of it with its next poll.
-                        var _ = peers.ask(metadata.id(), member, new ReplicaQuery.Elected(metadata.nodeId()));
+                        var _ = peers.query(metadata.id(), member, new ReplicaQuery.Elected(metadata.nodeId()));
                     });
         }
     }

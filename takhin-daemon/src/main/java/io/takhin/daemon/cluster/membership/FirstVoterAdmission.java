@@ -98,7 +98,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
         try (var peers = new Peers(gate)) {
             others.forEach((id, address) -> Thread.ofVirtual()
                     .name("takhin-admission-" + id)
-                    .start(() -> askUntilAnswered(peers, new RaftMember(id, address))));
+                    .start(() -> queryUntilAnswered(peers, new RaftMember(id, address))));
             var _ = closed.thenRun(this::changed);
             for (int seen = 0; !closed.isDone(); seen = awaitChange(seen)) {
                 var refusal = refusal();
@@ -150,8 +150,8 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
     }
 
     @Override
-    public boolean isPublic(ByteBuffer question) {
-        return ReplicaQuery.isPublic(question);
+    public boolean isPublic(ByteBuffer query) {
+        return ReplicaQuery.isPublic(query);
     }
 
     /** Admits other initial voters; after this object's end, the node's next handler does. */
@@ -163,11 +163,11 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
         throw new PeerNotReadyException("the node waits for the other initial voters");
     }
 
-    private synchronized PeerAdmission admit(ReplicaQuery.Admit question) throws IOException {
+    private synchronized PeerAdmission admit(ReplicaQuery.Admit query) throws IOException {
         if (ended.getCount() == 0) {
             throw new PeerNotReadyException("the node is starting");
         }
-        return incarnations.admit(question).in(clusterId);
+        return incarnations.admit(query).in(clusterId);
     }
 
     private Optional<PeerAdmission> refusal() {
@@ -191,15 +191,15 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
                 .collect(Collectors.joining(", "));
     }
 
-    private void askUntilAnswered(Peers peers, RaftMember voter) {
-        var question = new ReplicaQuery.Admit(
+    private void queryUntilAnswered(Peers peers, RaftMember voter) {
+        var query = new ReplicaQuery.Admit(
                 KnownIncarnations.keyOf(identity.initialVoters()),
                 identity.dataGroups(),
                 identity.nodeId(),
                 identity.incarnation());
         do {
             try {
-                boolean isFinal = take(voter.id(), ask(peers, voter, question));
+                boolean isFinal = take(voter.id(), query(peers, voter, query));
                 changed();
                 if (isFinal) {
                     return;
@@ -221,12 +221,12 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
         }
     }
 
-    private PeerAdmission ask(Peers peers, RaftMember voter, ReplicaQuery.Admit question) throws IOException {
+    private PeerAdmission query(Peers peers, RaftMember voter, ReplicaQuery.Admit query) throws IOException {
         var cluster = peers.identify(voter, IDENTIFY_TIMEOUT).clusterId();
         var group = cluster.isEmpty()
                 ? JoinListener.GROUP
                 : new RaftGroupIds(cluster, identity.dataGroups(), identity.recoveries()).metadata();
-        var answer = peers.source(group, voter).ask(RecordJson.toBytes(question));
+        var answer = peers.source(group, voter).query(RecordJson.toBytes(query));
         return RecordJson.read(answer, PeerAdmission.class, RecordJson.Unknown.IGNORE);
     }
 

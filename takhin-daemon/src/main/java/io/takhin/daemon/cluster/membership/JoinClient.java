@@ -53,7 +53,7 @@ public record JoinClient(
     public void join(NodeAddress node, int dataGroups, boolean placed, Duration timeout) {
         long deadline = deadline(timeout, timeout);
         if (probe(node, deadline(timeout, RETRY_TIME_MAX), EnumSet.allOf(Found.class)) == Found.WAITS) {
-            var question = new ReplicaQuery.Join(
+            var query = new ReplicaQuery.Join(
                     clusterId,
                     Math.min(dataGroups, RaftOptions.DATA_GROUPS_MAX),
                     node.id(),
@@ -61,7 +61,7 @@ public record JoinClient(
                     metadata.membershipIndex(),
                     placed ? true : null);
             try {
-                ask(JoinListener.GROUP, node, question, deadline, Duration.ZERO);
+                query(JoinListener.GROUP, node, query, deadline, Duration.ZERO);
             } catch (ExecutionException | TimeoutException e) {
                 throw unreachable(node, e);
             }
@@ -95,7 +95,7 @@ public record JoinClient(
 
     private Found probe(NodeAddress node, long deadline, Duration delay) throws ExecutionException, TimeoutException {
         try {
-            checkStatus(node, statusOf(ask(JoinListener.GROUP, node, new ReplicaQuery.Hello(), deadline, delay)));
+            checkStatus(node, statusOf(query(JoinListener.GROUP, node, new ReplicaQuery.Hello(), deadline, delay)));
             return Found.WAITS;
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof UnknownRaftGroupException)) {
@@ -103,7 +103,7 @@ public record JoinClient(
             }
         }
         try {
-            checkStatus(node, statusOf(ask(ids.metadata(), node, new ReplicaQuery.Hello(), deadline, Duration.ZERO)));
+            checkStatus(node, statusOf(query(ids.metadata(), node, new ReplicaQuery.Hello(), deadline, Duration.ZERO)));
             return Found.BELONGS;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof PeerNotReadyException) {
@@ -166,9 +166,9 @@ public record JoinClient(
         return RecordJson.read(answer, NodeStatus.class, RecordJson.Unknown.IGNORE);
     }
 
-    private byte[] ask(UUID group, NodeAddress node, ReplicaQuery question, long deadline, Duration delay)
+    private byte[] query(UUID group, NodeAddress node, ReplicaQuery query, long deadline, Duration delay)
             throws ExecutionException, TimeoutException {
-        CompletableFuture<byte[]> answer = peers.askLater(group, RaftMember.at(node.raft()), question, delay);
+        CompletableFuture<byte[]> answer = peers.queryLater(group, RaftMember.at(node.raft()), query, delay);
         try {
             return answer.get(Math.min(ANSWER_NANOS, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {

@@ -67,8 +67,8 @@ public final class JoinListener implements PeerMessageHandler {
     }
 
     @Override
-    public boolean isPublic(ByteBuffer question) {
-        return ReplicaQuery.isPublic(question);
+    public boolean isPublic(ByteBuffer query) {
+        return ReplicaQuery.isPublic(query);
     }
 
     @Override
@@ -76,15 +76,15 @@ public final class JoinListener implements PeerMessageHandler {
         if (!message.group().equals(GROUP)) {
             throw new UnknownRaftGroupException("this node does not belong to a cluster yet");
         }
-        var question = ReplicaQuery.read(message, RecordJson.Unknown.IGNORE);
-        if (question
+        var query = ReplicaQuery.read(message, RecordJson.Unknown.IGNORE);
+        if (query
                 instanceof
                 ReplicaQuery.Join(var clusterId, var dataGroups, var nodeId, var recoveries, var index, var placed)) {
             if (nodeId != options.nodeId()) {
                 throw new IOException("this is node " + options.nodeId() + ", not " + nodeId);
             }
             join(clusterId, dataGroups, recoveries, index, Boolean.TRUE.equals(placed));
-        } else if (!(question instanceof ReplicaQuery.Hello)) {
+        } else if (!(query instanceof ReplicaQuery.Hello)) {
             throw new IOException("this node does not belong to a cluster yet");
         }
         return CompletableFuture.completedFuture(RecordJson.toBytes(status.get()));

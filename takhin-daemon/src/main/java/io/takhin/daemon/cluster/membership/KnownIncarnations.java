@@ -78,27 +78,27 @@ public final class KnownIncarnations {
      * Admits an incarnation of an initial voter if it is the node's first one. The decision survives a power loss on
      * return.
      */
-    public synchronized PeerAdmission admit(ReplicaQuery.Admit question) throws IOException {
-        if (!question.votersKey().equals(votersKey)) {
+    public synchronized PeerAdmission admit(ReplicaQuery.Admit query) throws IOException {
+        if (!query.votersKey().equals(votersKey)) {
             return PeerAdmission.refused(
-                    "node " + question.nodeId()
+                    "node " + query.nodeId()
                             + " has other initial voters, or this node already belongs to another cluster",
                     "start all initial voters with the same raft.initialVoters and empty data directories");
         }
-        if (question.dataGroups() != dataGroups) {
+        if (query.dataGroups() != dataGroups) {
             return PeerAdmission.refused(
-                    "node " + question.nodeId() + " starts the cluster with " + question.dataGroups()
+                    "node " + query.nodeId() + " starts the cluster with " + query.dataGroups()
                             + " data groups, another initial voter with " + dataGroups,
                     "set raft.dataGroups to the same number on all initial voters and start them with empty data"
                             + " directories");
         }
         var known = read();
-        var before = known.incarnations.get(String.valueOf(question.nodeId()));
+        var before = known.incarnations.get(String.valueOf(query.nodeId()));
         if (before == null) {
-            write(known.with(question.nodeId(), question.incarnation(), 0));
-        } else if (!before.equals(question.incarnation())) {
-            LOG.atDebug().addKeyValue("node", question.nodeId()).log("A node returned without its data");
-            return PeerAdmission.refused("node " + question.nodeId()
+            write(known.with(query.nodeId(), query.incarnation(), 0));
+        } else if (!before.equals(query.incarnation())) {
+            LOG.atDebug().addKeyValue("node", query.nodeId()).log("A node returned without its data");
+            return PeerAdmission.refused("node " + query.nodeId()
                     + " was a member of this cluster before and has lost its data, or its id is used twice");
         }
         return PeerAdmission.GRANTED;

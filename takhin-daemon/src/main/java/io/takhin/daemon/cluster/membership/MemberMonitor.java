@@ -43,23 +43,23 @@ public final class MemberMonitor {
     }
 
     /** Requests the status of all members; does not block. A pending request is not repeated for a while. */
-    public void ask() {
-        ask(group.members());
+    public void query() {
+        query(group.members());
     }
 
     /** The same for one member. */
-    public void ask(int nodeId) {
-        ask(group.members().stream().filter(member -> member.id() == nodeId).toList());
+    public void query(int nodeId) {
+        query(group.members().stream().filter(member -> member.id() == nodeId).toList());
     }
 
-    private void ask(List<RaftMember> members) {
+    private void query(List<RaftMember> members) {
         long now = System.nanoTime();
         for (var peer : members) {
             int id = peer.id();
             var before = pending.get(id);
             if (id != group.nodeId() && (before == null || now - before > ALIVE_NANOS)) {
                 pending.put(id, now);
-                var _ = record(id, peers.ask(group.id(), peer, new ReplicaQuery.Hello()))
+                var _ = record(id, peers.query(group.id(), peer, new ReplicaQuery.Hello()))
                         .whenComplete((_, _) -> pending.remove(id));
             }
         }
@@ -73,7 +73,7 @@ public final class MemberMonitor {
         var answers = group.members().stream()
                 .filter(peer -> !isThisNode(peer.id()))
                 .map(peer ->
-                        record(peer.id(), peers.askLater(group.id(), peer, new ReplicaQuery.Hello(), Duration.ZERO)))
+                        record(peer.id(), peers.queryLater(group.id(), peer, new ReplicaQuery.Hello(), Duration.ZERO)))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers)
                 .exceptionally(_ -> null)

@@ -28,7 +28,7 @@ final class MemberProcesses {
      * @param start the random id of the process
      * @param incarnation the incarnation of its directory
      * @param sessions its open connections to this node
-     * @param heardNanos time of the last contact
+     * @param lastContactNanos time of the last contact
      * @param committed the commit index it knew, by group
      * @param canLead whether it said that it can lead
      */
@@ -37,12 +37,12 @@ final class MemberProcesses {
             String incarnation,
             String address,
             int sessions,
-            long heardNanos,
+            long lastContactNanos,
             Map<String, Long> committed,
             boolean canLead) {
 
         boolean isAlive() {
-            return sessions > 0 && System.nanoTime() - heardNanos < ALIVE_NANOS;
+            return sessions > 0 && System.nanoTime() - lastContactNanos < ALIVE_NANOS;
         }
 
         KnownProcess with(int newSessions) {
@@ -66,7 +66,7 @@ final class MemberProcesses {
         KnownProcess holds(String group, long index) {
             var newest = new HashMap<>(committed);
             newest.merge(group, index, Math::max);
-            return new KnownProcess(start, incarnation, address, sessions, heardNanos, newest, canLead);
+            return new KnownProcess(start, incarnation, address, sessions, lastContactNanos, newest, canLead);
         }
     }
 
@@ -76,7 +76,7 @@ final class MemberProcesses {
      * @param reached whether it answered at the member's expected address, so that no other process can be the member
      * @return why it is refused, empty if it is admitted
      */
-    String judge(PeerIdentity peer, boolean reached) {
+    String check(PeerIdentity peer, boolean reached) {
         var refusal = new AtomicReference<>("");
         processes.compute(peer.nodeId(), (_, known) -> {
             if (known == null || !known.incarnation.equals(peer.incarnation())) {

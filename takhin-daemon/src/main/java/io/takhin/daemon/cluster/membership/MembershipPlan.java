@@ -32,9 +32,9 @@ record MembershipPlan(
         List<NodeAddress> joining) {
 
     /** Adds a node, unless it already has the requested role. */
-    static MembershipPlan add(Membership before, NodeAddress node, boolean listener, boolean keepListener) {
+    static MembershipPlan add(Membership before, NodeAddress node, boolean learner, boolean keepLearner) {
         var known = before.member(node.id());
-        var what = (listener ? "add-listener " : "add-voter ") + node.id();
+        var what = (learner ? "add-learner " : "add-voter ") + node.id();
         if (known.isPresent() && !known.get().equals(node)) {
             throw new TakhinException(AdminError.of(
                             ErrorCode.CONFLICT,
@@ -42,25 +42,23 @@ record MembershipPlan(
                                     + known.get().raft() + ", not at " + node.raft())
                     .withHint("to move a member, start it at its new address: takhin serve --raft HOST:PORT"));
         }
-        if (known.isPresent() && (listener || before.votes(node.id()))) {
+        if (known.isPresent() && (learner || before.votes(node.id()))) {
             return new MembershipPlan(what, before, before, List.of(), List.of(), List.of());
         }
         if (known.isPresent()) {
             return promote(before, node.id());
         }
-        var asListener = before.withListener(node);
+        var asLearner = before.withLearner(node);
         return new MembershipPlan(
                 what,
                 before,
-                keepListener && !listener ? asListener : before,
-                List.of(listener ? asListener : before.withVoter(node)),
-                List.of("add node " + node.id() + " as " + (listener ? "listener" : "voter")),
+                keepLearner && !learner ? asLearner : before,
+                List.of(learner ? asLearner : before.withVoter(node)),
+                List.of("add node " + node.id() + " as " + (learner ? "learner" : "voter")),
                 List.of(node));
     }
 
-    /**
-     * Makes a listener a voter. It is removed for a moment, because Ratis does not give an existing listener a vote.
-     */
+    /** Makes a learner a voter. It is removed for a moment, because Ratis does not give an existing learner a vote. */
     static MembershipPlan promote(Membership before, int id) {
         var node = MemberArguments.member(before, id);
         if (before.votes(id)) {
@@ -71,7 +69,7 @@ record MembershipPlan(
                 before,
                 before,
                 List.of(before.without(id), before.withVoter(node)),
-                List.of("remove listener " + id, "add node " + id + " as voter"),
+                List.of("remove learner " + id, "add node " + id + " as voter"),
                 List.of());
     }
 
@@ -195,7 +193,7 @@ record MembershipPlan(
                 .count();
         return new Electorate(
                 names(members.voters()),
-                names(members.listeners()),
+                names(members.learners()),
                 live,
                 members.quorum(),
                 Math.max(0, live - members.quorum()));

@@ -49,7 +49,7 @@ public record MembershipRequests(
                 timeout);
     }
 
-    /** Makes a listener a voter. */
+    /** Makes a learner a voter. */
     public MembershipReply promote(MembersPromote.Request request, Duration timeout) {
         int id = MemberArguments.id(request.id());
         return run(before -> MembershipPlan.promote(before, id), new How(request.dryRun(), false, false), timeout);
@@ -185,7 +185,7 @@ public record MembershipRequests(
             throw new TakhinException(new AdminError(
                     ErrorCode.DEADLINE,
                     plan.what() + " was not complete by the deadline" + missing(plan)
-                            + (kept ? "; the node stays as a listener" : "; the change was rolled back"),
+                            + (kept ? "; the node stays as a learner" : "; the change was rolled back"),
                     true,
                     kept ? Applied.YES : Applied.NO,
                     "see the node's log, or allow more time with --timeout"));

@@ -164,7 +164,7 @@ public final class PeerRegistry implements PeerGate {
     public String checkCaller(PeerIdentity peer, int wanted) {
         var refusal = wanted != RaftMember.UNKNOWN && wanted != identity.nodeId()
                 ? "at " + address + " is node " + identity.nodeId() + ", not node " + wanted
-                : judge(peer, false);
+                : check(peer, false);
         return noted(refusal);
     }
 
@@ -175,7 +175,7 @@ public final class PeerRegistry implements PeerGate {
         }
         var refusal = !peer.clusterId().isEmpty() && peer.nodeId() != wanted.id()
                 ? "at " + addressOf(wanted) + " is node " + peer.nodeId() + ", not node " + wanted.id()
-                : judge(peer, true);
+                : check(peer, true);
         return noted(refusal);
     }
 
@@ -183,7 +183,7 @@ public final class PeerRegistry implements PeerGate {
      * Returns why a peer is refused, empty if it is admitted. {@code reached} says that it answered at the member's
      * expected address, so that no other process can be the member.
      */
-    private String judge(PeerIdentity peer, boolean reached) {
+    private String check(PeerIdentity peer, boolean reached) {
         if (peer.clusterId().isEmpty() || peer.start().equals(start)) {
             return "";
         }
@@ -204,7 +204,7 @@ public final class PeerRegistry implements PeerGate {
                     + " its disk; then run takhin remove-server " + peer.nodeId()
                     + ", which checks that the other nodes have everything, and add it again";
         }
-        var refusal = processes.judge(peer, reached);
+        var refusal = processes.check(peer, reached);
         if (refusal.isEmpty()) {
             addresses.follow(peer);
         }

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * The backend's own threads, in addition to those of Ratis and the proposers.
  *
  * @param timer starts scheduled tasks; must not block
- * @param work runs tasks that may block on disks or peers, such as checkpoints
- * @param copies copies the checkpoints of leaders, at most one at a time for each Raft group
+ * @param work runs tasks that may block on disks or peers, such as snapshots
+ * @param copies copies the snapshots of leaders, at most one at a time for each Raft group
  * @param reads reads partition logs; at most {@link #READS_MAX} reads are queued
  */
 public record NodeThreads(

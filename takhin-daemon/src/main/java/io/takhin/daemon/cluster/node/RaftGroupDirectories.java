@@ -43,7 +43,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) {
         RaftGroupSeed.create(directory(), directory().resolve("first"), ids.data(number), voters, seed.term());
     }
 
-    /** Deletes what a replica of a data group has left: its log and its checkpoints. */
+    /** Deletes what a replica of a data group has left: its log and its snapshots. */
     public void delete(int number) throws IOException {
         var id = ids.data(number).toString();
         DurableFiles.deleteTree(directory().resolve(id));

@@ -7,7 +7,7 @@ import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.DataGroup;
-import io.takhin.daemon.cluster.apply.PartitionQuestion;
+import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.core.Outcome;
@@ -63,21 +63,21 @@ public final class PartitionRequests {
     /** Serves a request here, or through the leader if this node has no replica of the partition. */
     private <T> CompletableFuture<Outcome<T>> at(
             PartitionId id,
-            Supplier<PartitionQuestion> question,
+            Supplier<PartitionQuery> query,
             Function<byte[], T> read,
             Function<PartitionLookup.Open, CompletableFuture<Outcome<T>>> here) {
         return then(
                 partitions.assigned(id),
                 assigned -> partitions.isHere(id, assigned)
                         ? then(partitions.open(id, assigned), here)
-                        : elsewhere.ask(id, assigned.number(), question.get(), read));
+                        : elsewhere.query(id, assigned.number(), query.get(), read));
     }
 
     public CompletableFuture<Outcome<ReadResult>> read(PartitionId id, ReadRequest request) {
         return at(
                 id,
-                () -> PartitionQuestion.Read.of(request),
-                PartitionAnswers::readResult,
+                () -> PartitionQuery.Read.of(request),
+                PartitionQueryHandler::readResult,
                 open -> submit(id, "read", () -> open.log().read(reachable(open, request))));
     }
 
@@ -96,8 +96,8 @@ public final class PartitionRequests {
     public CompletableFuture<Outcome<OffsetAt>> offsetAt(PartitionId id, OffsetQuery query) {
         return at(
                 id,
-                () -> new PartitionQuestion.OffsetAt(query),
-                PartitionAnswers::offsetAt,
+                () -> new PartitionQuery.OffsetAt(query),
+                PartitionQueryHandler::offsetAt,
                 open -> caughtUp(open.group())
                         .thenCompose(whenDone(_ -> submit(
                                 id,
@@ -108,8 +108,8 @@ public final class PartitionRequests {
     public CompletableFuture<Outcome<List<ActiveProducer>>> producers(PartitionId id) {
         return at(
                 id,
-                PartitionQuestion.Producers::new,
-                PartitionAnswers::producers,
+                PartitionQuery.Producers::new,
+                PartitionQueryHandler::producers,
                 open -> submit(
                         id, "lookup of producers", () -> Outcome.done(open.log().producers())));
     }
@@ -121,7 +121,11 @@ public final class PartitionRequests {
                 assigned -> partitions.isHere(id, assigned)
                         ? CompletableFuture.completedFuture(views.status(id))
                         : elsewhere
-                                .ask(id, assigned.number(), new PartitionQuestion.Status(), PartitionAnswers::status)
+                                .query(
+                                        id,
+                                        assigned.number(),
+                                        new PartitionQuery.Status(),
+                                        PartitionQueryHandler::status)
                                 .thenApply(outcome -> outcome.flatMap(
                                         status -> views.replicas(id).map(status::with))));
     }
@@ -133,9 +137,9 @@ public final class PartitionRequests {
     public CompletableFuture<Outcome<Long>> trim(PartitionId id, long beforeOffset, ChangeOptions how) {
         return at(
                 id,
-                () -> new PartitionQuestion.Trim(
+                () -> new PartitionQuery.Trim(
                         beforeOffset, how.dryRun(), how.timeout().toMillis()),
-                PartitionAnswers::startOffset,
+                PartitionQueryHandler::startOffset,
                 open -> {
                     if (!deletes(open.topic())) {
                         return refused(new Rejection(

@@ -2,13 +2,13 @@ package io.takhin.daemon.cluster.partition;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.cluster.apply.PartitionQuestion;
+import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.cluster.propose.ProposalAnswer;
+import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import java.util.List;
@@ -33,7 +33,7 @@ public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, P
         var sums = new ConcurrentHashMap<String, Long>();
         return CompletableFuture.allOf(groups.stream()
                         .flatMap(group -> locations.leader(group).stream()
-                                .map(leader -> peers.ask(ids.data(group), leader, new ReplicaQuery.TopicSizes())))
+                                .map(leader -> peers.query(ids.data(group), leader, new ReplicaQuery.TopicSizes())))
                         .map(asked -> asked.thenAccept(
                                 answer -> RecordJson.read(answer, ReplicaQuery.Sizes.class, RecordJson.Unknown.IGNORE)
                                         .bytes()
@@ -49,14 +49,13 @@ public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, P
      * @param group the number of the data group
      * @param read reads the answer
      */
-    <T> CompletableFuture<Outcome<T>> ask(
-            PartitionId id, int group, PartitionQuestion question, Function<byte[], T> read) {
-        var query = new ReplicaQuery.OnPartition(id.topicId(), id.partition(), question);
+    <T> CompletableFuture<Outcome<T>> query(PartitionId id, int group, PartitionQuery query, Function<byte[], T> read) {
+        var request = new ReplicaQuery.OnPartition(id.topicId(), id.partition(), query);
         return locations
                 .leader(group)
-                .map(leader -> peers.ask(ids.data(group), leader, query)
+                .map(leader -> peers.query(ids.data(group), leader, request)
                         .handle((answer, failure) -> failure == null
-                                ? ProposalAnswer.read(answer).map(read)
+                                ? ProposalReply.read(answer).map(read)
                                 : Outcome.<T>reject(
                                         Reason.NOT_READY,
                                         "node " + leader.id() + ", which leads partition " + id + ", did not answer: "

@@ -76,7 +76,7 @@ public record DataGroupRecovery(
     private Optional<Integer> survivor(DataGroupPlacement lost, ClusterRecoverGroup.Request request) {
         var survivors = groups.metadata().members().stream()
                 .filter(member -> monitor.alive(member.id()))
-                .flatMap(member -> ask(lost.group(), member).stream())
+                .flatMap(member -> query(lost.group(), member).stream())
                 .filter(survivor -> survivor.log.voters().contains(survivor.node))
                 .toList();
         var voters = survivors.stream()
@@ -102,9 +102,10 @@ public record DataGroupRecovery(
     }
 
     /** Empty if the node has no replica. Nothing is decided without its answer: it may have what the others lack. */
-    private Optional<Survivor> ask(int group, RaftMember member) {
+    private Optional<Survivor> query(int group, RaftMember member) {
         try {
-            var answer = RegroupingRequests.get(peers.ask(ids.data(group), member, new ReplicaQuery.InspectLog(false)));
+            var answer =
+                    RegroupingRequests.get(peers.query(ids.data(group), member, new ReplicaQuery.InspectLog(false)));
             return Optional.of(
                     new Survivor(member.id(), RecordJson.read(answer, LogEnd.class, RecordJson.Unknown.IGNORE)));
         } catch (IOException e) {
@@ -122,8 +123,8 @@ public record DataGroupRecovery(
     }
 
     /** Answers for this node's replica of a data group; blocks. */
-    public byte[] answer(DataGroupMember group, ReplicaQuery.InspectLog question) throws IOException {
-        if (question.apply()) {
+    public byte[] answer(DataGroupMember group, ReplicaQuery.InspectLog query) throws IOException {
+        if (query.apply()) {
             if (metadata.control()
                     .placed(group.number())
                     .filter(DataGroupPlacement::isGivenUp)

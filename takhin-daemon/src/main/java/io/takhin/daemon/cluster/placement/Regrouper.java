@@ -4,9 +4,9 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.replica.CommandReply;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -26,8 +26,8 @@ public record Regrouper(DataGroups groups) {
         /** Commits a command in a group. */
         CommandReply command(int group, DataCommand command) throws IOException;
 
-        /** Waits until the checkpoints of a majority include an entry; with -1, what they have applied. */
-        void awaitCheckpoint(int group, long index) throws IOException;
+        /** Waits until the snapshots of a majority include an entry; with -1, what they have applied. */
+        void awaitSnapshot(int group, long index) throws IOException;
 
         /** The state of a group that has lost its majority, after a node has applied and stored all of its log. */
         DataGroupImage remainder(int group, int node) throws IOException;
@@ -41,31 +41,31 @@ public record Regrouper(DataGroups groups) {
     public MetadataCommand run(Regrouping regrouping, MetadataImage metadata, long metadataIndex) throws IOException {
         var from = metadata.control().placed(regrouping.from()).orElseThrow();
         var states = from.isGivenUp()
-                ? DataCheckpoint.partitions(
+                ? DataSnapshot.partitions(
                         groups.remainder(from.group(), from.nodes().getFirst()), regrouping.partitions())
                 : released(regrouping, metadata, metadataIndex);
         var adopted = states.stream()
                 .flatMap(state -> metadata.topic(state.topic().id()).stream()
-                        .map(topic -> new DataCheckpoint.Topic(
-                                regrouping.regrouped(topic), metadataIndex, state.partitions())))
+                        .map(topic ->
+                                new DataSnapshot.Topic(regrouping.regrouped(topic), metadataIndex, state.partitions())))
                 .toList();
         var reply = groups.command(regrouping.to(), new DataCommand.Adopt(adopted));
-        // The first group forgets the partitions afterwards, and a node discards logs that no checkpoint names.
-        groups.awaitCheckpoint(regrouping.to(), reply.index());
+        // The first group forgets the partitions afterwards, and a node discards logs that no snapshot names.
+        groups.awaitSnapshot(regrouping.to(), reply.index());
         return new MetadataCommand.EndRegrouping(regrouping);
     }
 
-    private List<DataCheckpoint.Topic> released(Regrouping regrouping, MetadataImage metadata, long metadataIndex)
+    private List<DataSnapshot.Topic> released(Regrouping regrouping, MetadataImage metadata, long metadataIndex)
             throws IOException {
         int from = regrouping.from();
         // Otherwise the group could open a new partition after the release, and append to it.
         for (var topic : regrouping.topics(metadata)) {
             groups.command(from, new DataCommand.PlaceTopic(topic, metadataIndex));
         }
-        // Most of the records are on disk before appends stop, so that the second checkpoint is quick.
-        groups.awaitCheckpoint(from, -1);
+        // Most of the records are on disk before appends stop, so that the second snapshot is quick.
+        groups.awaitSnapshot(from, -1);
         var reply = groups.command(from, new DataCommand.Release(regrouping.partitions()));
-        groups.awaitCheckpoint(from, reply.index());
+        groups.awaitSnapshot(from, reply.index());
         return Objects.requireNonNull(reply.released());
     }
 }

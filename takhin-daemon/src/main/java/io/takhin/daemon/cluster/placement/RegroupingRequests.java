@@ -13,7 +13,7 @@ import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -42,13 +42,13 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
     }
 
     @Override
-    public void awaitCheckpoint(int group, long index) throws IOException {
+    public void awaitSnapshot(int group, long index) throws IOException {
         var members = locations.of(group).members();
         var missing = new AtomicInteger(members.size() / 2 + 1);
         var majority = new CompletableFuture<Void>();
         var all = CompletableFuture.allOf(groups.metadata().members().stream()
                 .filter(member -> members.contains(member.id()))
-                .map(member -> checkpoint(group, member, index).thenRun(() -> {
+                .map(member -> snapshot(group, member, index).thenRun(() -> {
                     if (missing.decrementAndGet() == 0) {
                         majority.complete(null);
                     }
@@ -67,18 +67,18 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
                 .filter(member -> member.id() == node)
                 .findFirst()
                 .orElseThrow(() -> new IOException("node " + node + " is not a member any more"));
-        get(peers.ask(ids.data(group), survivor, new ReplicaQuery.InspectLog(true)));
-        get(checkpoint(group, survivor, -1));
+        get(peers.query(ids.data(group), survivor, new ReplicaQuery.InspectLog(true)));
+        get(snapshot(group, survivor, -1));
         return DataGroup.imageOf(
-                Checkpoint.read(get(peers.ask(ids.data(group), survivor, new ReplicaQuery.NewestCheckpoint())))
+                Snapshot.read(get(peers.query(ids.data(group), survivor, new ReplicaQuery.NewestCheckpoint())))
                         .body());
     }
 
-    /** Completes when a member's checkpoint includes an entry, or with -1 what the member has applied. */
-    private CompletableFuture<Void> checkpoint(int group, RaftMember member, long index) {
+    /** Completes when a member's snapshot includes an entry, or with -1 what the member has applied. */
+    private CompletableFuture<Void> snapshot(int group, RaftMember member, long index) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        // Asking for an index that is not there yet starts a checkpoint.
-        return ask(group, member, index < 0 ? Long.MAX_VALUE : index, Duration.ZERO)
+        // Asking for an index that is not there yet starts a snapshot.
+        return query(group, member, index < 0 ? Long.MAX_VALUE : index, Duration.ZERO)
                 .thenCompose(first -> reached(group, member, first, index < 0 ? first.applied() : index, deadline));
     }
 
@@ -88,12 +88,12 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
         }
         return System.nanoTime() - deadline > 0
                 ? CompletableFuture.failedFuture(
-                        new IOException("node " + member.id() + " has not written its checkpoint: " + now.problem()))
-                : ask(group, member, index, POLL).thenCompose(next -> reached(group, member, next, index, deadline));
+                        new IOException("node " + member.id() + " has not written its snapshot: " + now.problem()))
+                : query(group, member, index, POLL).thenCompose(next -> reached(group, member, next, index, deadline));
     }
 
-    private CompletableFuture<Checkpointed> ask(int group, RaftMember member, long index, Duration delay) {
-        return peers.askLater(ids.data(group), member, new ReplicaQuery.TakeCheckpoint(index), delay)
+    private CompletableFuture<Checkpointed> query(int group, RaftMember member, long index, Duration delay) {
+        return peers.queryLater(ids.data(group), member, new ReplicaQuery.TakeCheckpoint(index), delay)
                 .thenApply(answer -> RecordJson.read(answer, Checkpointed.class, RecordJson.Unknown.IGNORE));
     }
 

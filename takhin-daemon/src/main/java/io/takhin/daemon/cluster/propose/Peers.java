@@ -49,23 +49,23 @@ public final class Peers implements AutoCloseable {
     public CompletableFuture<Outcome<byte[]>> propose(UUID group, RaftMember peer, ByteBuffer entry) {
         return send(PeerMessage.Kind.PROPOSAL, group, peer, entry)
                 .handle((answer, failure) -> failure == null
-                        ? ProposalAnswer.read(answer)
+                        ? ProposalReply.read(answer)
                         : new Outcome.Unknown<>("node " + peer.id() + " did not answer: " + failure.getMessage()));
     }
 
     /** Sends a question to a peer. */
-    public CompletableFuture<byte[]> ask(UUID group, RaftMember peer, ReplicaQuery question) {
-        return send(PeerMessage.Kind.QUESTION, group, peer, ByteBuffer.wrap(RecordJson.toBytes(question)));
+    public CompletableFuture<byte[]> query(UUID group, RaftMember peer, ReplicaQuery query) {
+        return send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(RecordJson.toBytes(query)));
     }
 
     /**
      * Sends a question after a delay, to follow what the peer does not report by itself. Does not block, even if the
      * peer must be connected first.
      */
-    public CompletableFuture<byte[]> askLater(UUID group, RaftMember peer, ReplicaQuery question, Duration delay) {
+    public CompletableFuture<byte[]> queryLater(UUID group, RaftMember peer, ReplicaQuery query, Duration delay) {
         var later = CompletableFuture.delayedExecutor(
                 delay.toNanos(), TimeUnit.NANOSECONDS, Thread.ofVirtual().name("takhin-peer-ask")::start);
-        return CompletableFuture.<Void>completedFuture(null).thenComposeAsync(_ -> ask(group, peer, question), later);
+        return CompletableFuture.<Void>completedFuture(null).thenComposeAsync(_ -> query(group, peer, query), later);
     }
 
     /** Sends a protocol handler's request to the same handler on a peer. */
@@ -79,7 +79,7 @@ public final class Peers implements AutoCloseable {
 
     /** A peer as a blocking source of answers. */
     public RaftGroupMachine.Source source(UUID group, RaftMember peer) {
-        return question -> await(peer, send(PeerMessage.Kind.QUESTION, group, peer, ByteBuffer.wrap(question)));
+        return query -> await(peer, send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(query)));
     }
 
     private static byte[] await(RaftMember peer, CompletableFuture<byte[]> answer) throws IOException {

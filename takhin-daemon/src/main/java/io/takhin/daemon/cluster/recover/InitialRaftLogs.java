@@ -1,6 +1,6 @@
 package io.takhin.daemon.cluster.recover;
 
-import io.takhin.daemon.cluster.apply.InitialCheckpoints;
+import io.takhin.daemon.cluster.apply.InitialSnapshots;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.raft.LogPosition;
@@ -31,7 +31,7 @@ public final class InitialRaftLogs {
      */
     public static void write(Path directory, RaftGroupIds ids, int nodeId, String address, long term)
             throws IOException {
-        var at = Optional.of(new LogPosition(term, InitialCheckpoints.INDEX));
+        var at = Optional.of(new LogPosition(term, InitialSnapshots.INDEX));
         for (var id : ids.all().toList()) {
             OfflineLog.create(NodeVolumes.raft(directory).resolve(id.toString()))
                     .force(new RaftMember(nodeId, address), at, List.of());

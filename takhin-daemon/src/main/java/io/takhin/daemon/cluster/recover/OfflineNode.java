@@ -14,11 +14,11 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.CheckpointDirectory;
 import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.file.RaftFiles;
 import io.takhin.raft.file.RaftGroupSeed;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileVisitOption;
@@ -80,27 +80,26 @@ public final class OfflineNode {
         var ids = ids(identity);
         var groups = new ArrayList<OfflineRaftGroup>();
         for (var id : ids.all().toList()) {
-            var checkpoint = newest(ids.name(id));
-            var incomplete = checkpoint
-                    .filter(_ -> !id.equals(ids.metadata()))
+            var snapshot = newest(ids.name(id));
+            var incomplete = snapshot.filter(_ -> !id.equals(ids.metadata()))
                     .map(newest -> DataGroup.read(newest.body()).incompleteNames())
                     .orElse(List.of());
-            groups.add(describe(ids.name(id), log(id), checkpoint.map(Checkpoint::at), incomplete));
+            groups.add(describe(ids.name(id), log(id), snapshot.map(Snapshot::at), incomplete));
         }
         return groups;
     }
 
     private static OfflineRaftGroup describe(
-            String name, OfflineLog log, Optional<LogPosition> checkpoint, List<String> incomplete) {
-        var end = log.end(checkpoint);
+            String name, OfflineLog log, Optional<LogPosition> snapshot, List<String> incomplete) {
+        var end = log.end(snapshot);
         return new OfflineRaftGroup(
                 name,
                 Math.max(log.term(), end.term()),
                 end.term(),
                 end.index(),
-                checkpoint.map(LogPosition::index).orElse(-1L),
+                snapshot.map(LogPosition::index).orElse(-1L),
                 log.voters(),
-                log.listeners(),
+                log.learners(),
                 incomplete);
     }
 
@@ -124,9 +123,9 @@ public final class OfflineNode {
             // Otherwise already done by an interrupted recovery.
             if (Files.exists(directory(id))) {
                 if (id.equals(ids.metadata())) {
-                    log(id).force(self, checkpoint(ids.name(id)), commands(placed));
+                    log(id).force(self, snapshot(ids.name(id)), commands(placed));
                 } else if (!placed) {
-                    log(id).force(self, checkpoint(ids.name(id)), List.of());
+                    log(id).force(self, snapshot(ids.name(id)), List.of());
                 }
                 rename(id);
             }
@@ -158,9 +157,9 @@ public final class OfflineNode {
                 rename(id);
             }
         }
-        var checkpoints = directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA);
-        if (Files.exists(checkpoints)) {
-            Files.move(checkpoints, backup().resolve("checkpoint-metadata"));
+        var snapshots = directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA);
+        if (Files.exists(snapshots)) {
+            Files.move(snapshots, backup().resolve("checkpoint-metadata"));
             DurableFiles.syncDirectory(directory.resolve("checkpoint"));
         }
         DurableFiles.deleteTree(directory.resolve("meta"));
@@ -181,9 +180,8 @@ public final class OfflineNode {
     public boolean isPlaced() throws IOException {
         return HostedDataGroups.hasChanged(directory)
                 || newest(RaftGroupIds.METADATA)
-                        .filter(checkpoint -> MetadataGroup.imageOf(checkpoint.body())
-                                .control()
-                                .isPlaced())
+                        .filter(snapshot ->
+                                MetadataGroup.imageOf(snapshot.body()).control().isPlaced())
                         .isPresent();
     }
 
@@ -203,7 +201,7 @@ public final class OfflineNode {
         var ids = ids(identity);
         var metadata = log(ids.metadata());
         var all = new ArrayList<>(metadata.voters());
-        all.addAll(metadata.listeners());
+        all.addAll(metadata.learners());
         return all.stream()
                 .filter(peer -> peer.id() == identity.nodeId())
                 .findFirst()
@@ -246,13 +244,13 @@ public final class OfflineNode {
         return NodeVolumes.raft(directory).resolve(id.toString());
     }
 
-    /** The last entry in the newest checkpoint of a group. */
-    private Optional<LogPosition> checkpoint(String name) throws IOException {
-        return newest(name).map(Checkpoint::at);
+    /** The last entry in the newest snapshot of a group. */
+    private Optional<LogPosition> snapshot(String name) throws IOException {
+        return newest(name).map(Snapshot::at);
     }
 
-    private Optional<Checkpoint> newest(String name) throws IOException {
-        return new CheckpointDirectory(directory.resolve("checkpoint").resolve(name)).newest();
+    private Optional<Snapshot> newest(String name) throws IOException {
+        return new SnapshotDirectory(directory.resolve("checkpoint").resolve(name)).newest();
     }
 
     private RaftGroupIds ids(NodeIdentity known) {

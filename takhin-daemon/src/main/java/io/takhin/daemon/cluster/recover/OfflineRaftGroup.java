@@ -9,7 +9,7 @@ import java.util.List;
  * @param term the node's current term
  * @param lastTerm the term of its last entry
  * @param lastIndex the index of its last entry, -1 without entries
- * @param checkpointIndex the index of its newest checkpoint, -1 without one: entries up to it are committed
+ * @param snapshotIndex the index of its newest snapshot, -1 without one: entries up to it are committed
  * @param voters the voters in the newest configuration
  * @param incomplete the partitions that lack records on this node, {@code TOPIC-PARTITION} each
  */
@@ -18,15 +18,15 @@ public record OfflineRaftGroup(
         long term,
         long lastTerm,
         long lastIndex,
-        long checkpointIndex,
+        long snapshotIndex,
         List<RaftMember> voters,
-        List<RaftMember> listeners,
+        List<RaftMember> learners,
         List<String> incomplete) {
 
     /** Copies the lists. */
     public OfflineRaftGroup {
         voters = List.copyOf(voters);
-        listeners = List.copyOf(listeners);
+        learners = List.copyOf(learners);
         incomplete = List.copyOf(incomplete);
     }
 

@@ -36,7 +36,7 @@ public record RunningNodes(List<PeerIdentity> nodes) {
         var members = node.groups().getFirst();
         var answers = new ArrayList<PeerIdentity>();
         try (var peers = new Peers(PeerGate.open(PeerIdentity.joining(identity.nodeId(), ""), tls))) {
-            for (var peer : Stream.concat(members.voters().stream(), members.listeners().stream())
+            for (var peer : Stream.concat(members.voters().stream(), members.learners().stream())
                     .filter(peer -> peer.id() != identity.nodeId())
                     .toList()) {
                 try {
@@ -57,7 +57,7 @@ public record RunningNodes(List<PeerIdentity> nodes) {
         try (var peers =
                 new Peers(PeerGate.open(PeerIdentity.joining(node.identity().nodeId(), ""), tls))) {
             var answers = node.groups().getFirst().voters().stream()
-                    .map(peer -> peers.ask(node.nextMetadata(), peer, new ReplicaQuery.Hello())
+                    .map(peer -> peers.query(node.nextMetadata(), peer, new ReplicaQuery.Hello())
                             .handle((_, failure) -> failure == null)
                             .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                     .toList();

@@ -30,24 +30,24 @@ public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, St
      * have them as well.
      */
     CompletableFuture<Outcome<Boolean>> place(TopicState topic, long metadataIndex, Duration timeout) {
-        return tell(topic, new DataCommand.PlaceTopic(topic, metadataIndex), timeout);
+        return propose(topic, new DataCommand.PlaceTopic(topic, metadataIndex), timeout);
     }
 
     /** Drops a topic in all its groups. */
     CompletableFuture<Outcome<Boolean>> drop(TopicState topic, long metadataIndex, Duration timeout) {
-        return tell(topic, new DataCommand.DropTopic(topic.id(), metadataIndex), timeout);
+        return propose(topic, new DataCommand.DropTopic(topic.id(), metadataIndex), timeout);
     }
 
-    private CompletableFuture<Outcome<Boolean>> tell(TopicState topic, DataCommand command, Duration timeout) {
+    private CompletableFuture<Outcome<Boolean>> propose(TopicState topic, DataCommand command, Duration timeout) {
         CompletableFuture<Outcome<Boolean>> all = CompletableFuture.completedFuture(Outcome.done(true));
         for (int group : new HashSet<>(topic.groups())) {
-            var one = tell(group, command, timeout);
+            var one = propose(group, command, timeout);
             all = all.thenCombine(one, (a, b) -> a instanceof Outcome.Done<Boolean> ? b : a);
         }
         return all;
     }
 
-    private CompletableFuture<Outcome<Boolean>> tell(int number, DataCommand command, Duration timeout) {
+    private CompletableFuture<Outcome<Boolean>> propose(int number, DataCommand command, Duration timeout) {
         return locations
                 .client(number)
                 .command(DataGroup.toBytes(command), timeout)

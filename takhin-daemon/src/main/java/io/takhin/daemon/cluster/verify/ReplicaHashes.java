@@ -77,15 +77,15 @@ public final class ReplicaHashes {
     }
 
     /** The hashes of these ranges, once an index is applied on this node. */
-    public Hashes hash(RaftGroupMember<?> group, ReplicaQuery.Hash question) throws IOException {
+    public Hashes hash(RaftGroupMember<?> group, ReplicaQuery.Hash query) throws IOException {
         var states = group.states();
         try {
-            states.appliedIndex().reached(question.index()).get(APPLY_WAIT_S, TimeUnit.SECONDS);
+            states.appliedIndex().reached(query.index()).get(APPLY_WAIT_S, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("entry " + question.index() + " is not applied on this node yet", e);
+            throw new IOException("entry " + query.index() + " is not applied on this node yet", e);
         }
         if (!(group instanceof DataGroupMember)) {
             var newest = groups.metadata().machine().newest();
@@ -97,7 +97,7 @@ public final class ReplicaHashes {
         }
         var hashes = new ArrayList<String>();
         long bytes = 0;
-        for (var extent : question.extents()) {
+        for (var extent : query.extents()) {
             if (log(extent).mayHaveGaps()) {
                 hashes.add(COMPACTED);
             } else {
@@ -106,7 +106,7 @@ public final class ReplicaHashes {
                 hashes.add(text(digest));
             }
         }
-        return new Hashes(question.index(), hashes, bytes);
+        return new Hashes(query.index(), hashes, bytes);
     }
 
     private record Events(List<String> events) {}

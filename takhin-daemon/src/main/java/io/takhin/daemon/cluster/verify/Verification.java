@@ -67,11 +67,11 @@ public final class Verification {
         var leader = group.leader()
                 .orElseThrow(() -> TakhinException.of(ErrorCode.NO_LEADER, group.name() + " has no leader"));
         var applied = applied(group, leader, deadline);
-        var question = new ReplicaQuery.Hash(applied.index(), applied.extents());
+        var query = new ReplicaQuery.Hash(applied.index(), applied.extents());
         var pending = new LinkedHashMap<RaftMember, CompletableFuture<Answer>>();
         group.members().stream()
                 .sorted(Comparator.comparingInt(peer -> peer.id()))
-                .forEach(peer -> pending.put(peer, ask(group, peer, question)));
+                .forEach(peer -> pending.put(peer, query(group, peer, query)));
         var answers = new LinkedHashMap<RaftMember, Answer>();
         pending.forEach((peer, answer) -> answers.put(peer, await(answer, deadline)));
         var reference = answers.get(leader);
@@ -121,7 +121,7 @@ public final class Verification {
 
     private Applied applied(LocatedRaftGroup group, RaftMember leader, long deadline) {
         try {
-            var answer = peers.ask(group.id(), leader, new ReplicaQuery.Extents())
+            var answer = peers.query(group.id(), leader, new ReplicaQuery.Extents())
                     .get(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
             return RecordJson.read(answer, Applied.class, RecordJson.Unknown.IGNORE);
         } catch (InterruptedException e) {
@@ -136,8 +136,8 @@ public final class Verification {
         return new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the leader did not answer in time"), e);
     }
 
-    private CompletableFuture<Answer> ask(LocatedRaftGroup group, RaftMember peer, ReplicaQuery.Hash question) {
-        return peers.ask(group.id(), peer, question).handle((bytes, failure) -> {
+    private CompletableFuture<Answer> query(LocatedRaftGroup group, RaftMember peer, ReplicaQuery.Hash query) {
+        return peers.query(group.id(), peer, query).handle((bytes, failure) -> {
             if (failure != null) {
                 return nothing("it did not answer: " + failure.getMessage());
             }
@@ -162,14 +162,13 @@ public final class Verification {
     }
 
     /** Answers the questions of a comparison. */
-    public static byte[] answer(ReplicaHashes hashes, RaftGroupMember<?> group, ReplicaQuery question)
-            throws IOException {
-        if (question instanceof ReplicaQuery.Extents) {
+    public static byte[] answer(ReplicaHashes hashes, RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
+        if (query instanceof ReplicaQuery.Extents) {
             return RecordJson.toBytes(hashes.applied(group));
         }
-        if (question instanceof ReplicaQuery.Hash hash) {
+        if (query instanceof ReplicaQuery.Hash hash) {
             return RecordJson.toBytes(hashes.hash(group, hash));
         }
-        throw new IOException("not a question about replicas: " + question);
+        throw new IOException("not a question about replicas: " + query);
     }
 }

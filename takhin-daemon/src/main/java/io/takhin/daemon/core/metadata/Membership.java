@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The members of a cluster, by id.
  *
- * @param listeners the non-voting members
+ * @param listeners the {@link #learners}, under Ratis's name for them, with which they are stored in Raft logs
  */
 public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) {
 
@@ -19,6 +19,11 @@ public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) 
     public Membership {
         voters = voters.stream().sorted(BY_ID).toList();
         listeners = listeners.stream().sorted(BY_ID).toList();
+    }
+
+    /** The members that replicate the logs without a vote. */
+    public List<NodeAddress> learners() {
+        return listeners;
     }
 
     /** The number of votes needed for a decision. */
@@ -41,14 +46,14 @@ public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) 
         return Stream.concat(voters.stream(), listeners.stream());
     }
 
-    /** A copy with another voter, which is no longer a listener. */
+    /** A copy with another voter, which is no longer a learner. */
     public Membership withVoter(NodeAddress node) {
         var rest = without(node.id());
         return new Membership(plus(rest.voters, node), rest.listeners);
     }
 
-    /** A copy with another listener, which is no longer a voter. */
-    public Membership withListener(NodeAddress node) {
+    /** A copy with another learner, which is no longer a voter. */
+    public Membership withLearner(NodeAddress node) {
         var rest = without(node.id());
         return new Membership(rest.voters, plus(rest.listeners, node));
     }

@@ -231,7 +231,7 @@ public final class MetadataImage {
         return image;
     }
 
-    /** The events that create this image from {@link #EMPTY}; the content of a checkpoint. */
+    /** The events that create this image from {@link #EMPTY}; the content of a snapshot. */
     public List<MetadataEvent> asEvents() {
         var events = new ArrayList<MetadataEvent>(topics.size() + 4);
         if (featureLevel > FeatureLevel.FIRST) {

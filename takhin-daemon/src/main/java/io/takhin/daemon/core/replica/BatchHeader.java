@@ -73,7 +73,7 @@ public record BatchHeader(
      * Whether the batch is valid: format 2, increasing offsets, and a matching checksum. The leader has checked that
      * already, but replicas must agree even if it has not.
      */
-    public boolean isSound(ByteBuffer batches) {
+    public boolean isValid(ByteBuffer batches) {
         if (batches.get(position + BatchFormat.MAGIC) != BatchFormat.MAGIC_VALUE || lastOffsetDelta < 0) {
             return false;
         }

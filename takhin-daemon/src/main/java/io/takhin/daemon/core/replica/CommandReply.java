@@ -20,7 +20,7 @@ public record CommandReply(
         @Nullable TopicState topic,
         long value,
         long index,
-        @Nullable List<DataCheckpoint.Topic> released) {
+        @Nullable List<DataSnapshot.Topic> released) {
 
     /** A reply without released partitions. */
     public CommandReply(@Nullable Rejection refusal, @Nullable TopicState topic, long value, long index) {

@@ -59,7 +59,7 @@ public sealed interface DataCommand {
      *
      * @param topics the state of the partitions, with topics that assign them to this group
      */
-    record Adopt(List<DataCheckpoint.Topic> topics) implements DataCommand {
+    record Adopt(List<DataSnapshot.Topic> topics) implements DataCommand {
         /** Copies the list. */
         public Adopt {
             topics = List.copyOf(topics);

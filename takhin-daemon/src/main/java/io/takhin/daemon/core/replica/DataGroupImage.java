@@ -124,7 +124,7 @@ public final class DataGroupImage {
                 topics.plus(topic.id(), new Placed(topic, metadataIndex)),
                 partitions,
                 producerCount);
-        // Topics never shrink, but an entry may say so. Partitions that a checkpoint would not include must be
+        // Topics never shrink, but an entry may say so. Partitions that a snapshot would not include must be
         // removed.
         var gone = topic(topic.id()).stream()
                 .flatMap(before -> partitionsOf(before.topic))

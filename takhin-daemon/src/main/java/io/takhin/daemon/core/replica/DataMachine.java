@@ -142,7 +142,7 @@ public final class DataMachine {
                         "a batch of " + header.sizeBytes() + " bytes is larger than the topic's segment.bytes, "
                                 + bytesMax);
             }
-            if (!header.isSound(batches)) {
+            if (!header.isValid(batches)) {
                 return new Rejection(Reason.CORRUPT_BATCH, "a batch has an invalid checksum or format");
             }
         }
@@ -194,7 +194,7 @@ public final class DataMachine {
                 next = next.with(partition, next.partition(partition).released(true));
             }
         }
-        var reply = new CommandReply(null, null, 0, index, DataCheckpoint.partitions(next, partitions));
+        var reply = new CommandReply(null, null, 0, index, DataSnapshot.partitions(next, partitions));
         return done(next, List.of(), reply);
     }
 

@@ -6,8 +6,8 @@ import io.takhin.daemon.core.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member that the body of every checkpoint has at every feature level, so that a release can recognise an
- * unsupported one.
+ * The member that the body of every snapshot has at every feature level, so that a release can recognise an unsupported
+ * one.
  *
  * @param featureLevel the level that the body needs, null for the first one
  */
@@ -24,7 +24,7 @@ public record LevelMark(@Nullable Integer featureLevel) {
     }
 
     /**
-     * Checks that this release supports the level of a checkpoint's body.
+     * Checks that this release supports the level of a snapshot's body.
      *
      * @throws UnsupportedLevelException if it does not
      */

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** The state of a partition's producers. Immutable, so a checkpoint can use it while appends continue. */
+/** The state of a partition's producers. Immutable, so a snapshot can use it while appends continue. */
 public record Producers(PMap<Long, ProducerState> byId) {
 
     /** No producers. */
     public static final Producers NONE = new Producers(HashTreePMap.empty());
 
-    /** The producers of a checkpoint. */
+    /** The producers of a snapshot. */
     public static Producers of(Map<Long, ProducerState> byId) {
         return new Producers(HashTreePMap.from(byId));
     }

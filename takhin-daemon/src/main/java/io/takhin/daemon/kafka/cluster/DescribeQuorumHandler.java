@@ -58,7 +58,7 @@ public record DescribeQuorumHandler(ClusterState backend, NodeRequests nodes) {
                 || forwarded) {
             return Reply.now(describe(request));
         }
-        return nodes.ask(leader, request)
+        return nodes.call(leader, request)
                 // The leader may have just failed. Return what this node knows.
                 .exceptionally(_ -> describe(request))
                 .thenApply(Reply::of);

@@ -55,9 +55,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
     public FetchHandler(Partitions backend, RecordBatches records, KafkaSettings settings) {
         this.backend = backend;
         this.records = records;
-        this.bytesMax = settings.fetchBytesMax();
+        this.bytesMax = settings.maxFetchBytes();
         this.sessions = new FetchSessions(
-                settings.fetchSessionsMax(),
+                settings.maxFetchSessions(),
                 MemoryShare.FETCH_SESSIONS.of(Runtime.getRuntime().maxMemory()));
         this.responses = new FetchResponseBuilder(backend);
         this.executor = new ScheduledThreadPoolExecutor(

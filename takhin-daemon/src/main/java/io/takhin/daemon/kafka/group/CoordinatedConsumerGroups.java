@@ -56,13 +56,13 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                 () -> ask(
                                 name,
                                 ConsumerGroupAdminRequests.describeConsumer(name),
-                                (node, answer) -> ConsumerGroupAdminAnswers.consumer(
+                                (node, answer) -> ConsumerGroupAdminReplies.consumer(
                                         node, (ConsumerGroupDescribeResponse) answer))
                         .thenCompose(found -> isMissing(found)
                                 ? ask(
                                         name,
                                         ConsumerGroupAdminRequests.describeClassic(name),
-                                        (node, answer) -> ConsumerGroupAdminAnswers.classic(
+                                        (node, answer) -> ConsumerGroupAdminReplies.classic(
                                                 node, (DescribeGroupsResponse) answer))
                                 : CompletableFuture.completedFuture(found)));
     }
@@ -74,7 +74,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                 () -> ask(
                         name,
                         ConsumerGroupAdminRequests.offsets(name),
-                        (_, answer) -> ConsumerGroupAdminAnswers.offsets(name, (OffsetFetchResponse) answer)));
+                        (_, answer) -> ConsumerGroupAdminReplies.offsets(name, (OffsetFetchResponse) answer)));
     }
 
     @Override
@@ -87,7 +87,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                         ask(
                                 name,
                                 ConsumerGroupAdminRequests.commit(name, offsets),
-                                (_, answer) -> ConsumerGroupAdminAnswers.commit(name, (OffsetCommitResponse) answer));
+                                (_, answer) -> ConsumerGroupAdminReplies.commit(name, (OffsetCommitResponse) answer));
                     case Outcome.Rejected<TopicState>(var rejection) ->
                         CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
                     case Outcome.Unknown<TopicState>(var message) ->
@@ -102,7 +102,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                 () -> ask(
                         name,
                         ConsumerGroupAdminRequests.delete(name),
-                        (_, answer) -> ConsumerGroupAdminAnswers.delete(name, (DeleteGroupsResponse) answer)));
+                        (_, answer) -> ConsumerGroupAdminReplies.delete(name, (DeleteGroupsResponse) answer)));
     }
 
     private CompletableFuture<Outcome<List<Group>>> listOnce() {
@@ -124,7 +124,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
         return answerOf(
                 node,
                 ConsumerGroupAdminRequests.list(),
-                (by, answer) -> ConsumerGroupAdminAnswers.list(by, (ListGroupsResponse) answer));
+                (by, answer) -> ConsumerGroupAdminReplies.list(by, (ListGroupsResponse) answer));
     }
 
     private static Outcome<List<Group>> combined(List<Outcome<List<Group>>> answers) {
@@ -156,7 +156,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
 
     private <T> CompletableFuture<Outcome<T>> answerOf(
             int node, AbstractRequest request, BiFunction<Integer, AbstractResponse, Outcome<T>> reading) {
-        return nodes.ask(node, request)
+        return nodes.call(node, request)
                 .handle((answer, failure) -> failure == null
                         ? reading.apply(node, answer)
                         // Retriable: all of these requests are idempotent.

@@ -28,17 +28,17 @@ final class CoordinatorConfigs {
                 Math.toIntExact(Math.max(1, groups.offsetsRetention().toMinutes())));
         all.put(
                 GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_CONFIG,
-                groups.offsetMetadataBytesMax().bytesInt());
+                groups.maxOffsetMetadataBytes().bytesInt());
         all.put(GroupCoordinatorConfig.OFFSET_COMMIT_TIMEOUT_MS_CONFIG, ms(COMMIT_TIMEOUT));
         all.put(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG, THREADS);
-        all.put(GroupCoordinatorConfig.GROUP_MIN_SESSION_TIMEOUT_MS_CONFIG, ms(groups.sessionTimeoutMin()));
-        all.put(GroupCoordinatorConfig.GROUP_MAX_SESSION_TIMEOUT_MS_CONFIG, ms(groups.sessionTimeoutMax()));
+        all.put(GroupCoordinatorConfig.GROUP_MIN_SESSION_TIMEOUT_MS_CONFIG, ms(groups.minSessionTimeout()));
+        all.put(GroupCoordinatorConfig.GROUP_MAX_SESSION_TIMEOUT_MS_CONFIG, ms(groups.maxSessionTimeout()));
         all.put(GroupCoordinatorConfig.GROUP_INITIAL_REBALANCE_DELAY_MS_CONFIG, ms(groups.initialRebalanceDelay()));
-        all.put(GroupCoordinatorConfig.GROUP_MAX_SIZE_CONFIG, groups.sizeMax());
+        all.put(GroupCoordinatorConfig.GROUP_MAX_SIZE_CONFIG, groups.maxSize());
         all.put(GroupCoordinatorConfig.CONSUMER_GROUP_SESSION_TIMEOUT_MS_CONFIG, ms(groups.sessionTimeout()));
         all.put(GroupCoordinatorConfig.CONSUMER_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG, ms(groups.heartbeatInterval()));
         all.put(GroupCoordinatorConfig.CONSUMER_GROUP_ASSIGNMENT_INTERVAL_MS_CONFIG, ms(groups.assignmentInterval()));
-        all.put(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, groups.sizeMax());
+        all.put(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, groups.maxSize());
         // Limits for the configs of individual groups: Kafka's bounds, extended to include the node's own values.
         all.put(
                 GroupCoordinatorConfig.CONSUMER_GROUP_MIN_SESSION_TIMEOUT_MS_CONFIG,

@@ -14,10 +14,10 @@ final class ConnectionLimits {
     private final ConnectionSlots<RequestMemory.Usage> slots;
 
     /** Allows at most {@code possible} connections, half of them from one address. */
-    ConnectionLimits(int connectionsMax, int perIpMax, int possible, RequestMemory memory) {
+    ConnectionLimits(int maxConnections, int perIpMax, int possible, RequestMemory memory) {
         this.possible = possible;
         this.slots = new ConnectionSlots<>(0, 0, memory::ofAddress);
-        change(connectionsMax, perIpMax);
+        change(maxConnections, perIpMax);
     }
 
     void change(int newConnectionsMax, int newPerIpMax) {
@@ -31,7 +31,7 @@ final class ConnectionLimits {
         return slots.acquire(address, close);
     }
 
-    int connectionsMax() {
+    int maxConnections() {
         return slots.max();
     }
 

@@ -198,7 +198,7 @@ final class KafkaListener implements AutoCloseable {
 
     private Selector selector(ChannelBuilder channels, int number) {
         return new Selector(
-                limits.requestBytesMax(),
+                limits.maxRequestBytes(),
                 limits.idleMax().toMillis(),
                 FAILED_LOGIN_DELAY_MS,
                 metrics,

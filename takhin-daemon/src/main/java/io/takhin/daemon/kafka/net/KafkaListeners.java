@@ -40,9 +40,9 @@ public final class KafkaListeners implements AutoCloseable {
         double byHeap = Runtime.getRuntime().maxMemory() * TLS_HEAP_SHARE / TLS_CONNECTION_BYTES;
         this.memory = new RequestMemory(limits.requestMemoryBytes());
         this.connections = new ConnectionLimits(
-                limits.connectionsMax(),
+                limits.maxConnections(),
                 limits.connectionsPerIpMax(),
-                tls ? Math.min((int) byHeap, ProcessLimits.connectionsMax()) : ProcessLimits.connectionsMax(),
+                tls ? Math.min((int) byHeap, ProcessLimits.maxConnections()) : ProcessLimits.maxConnections(),
                 memory);
         this.largeRequests = slowThreads(limits, "large");
         this.otherRequests = slowThreads(limits, "slow");
@@ -59,7 +59,7 @@ public final class KafkaListeners implements AutoCloseable {
                 limits.processors(),
                 10,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(limits.connectionsMax()),
+                new LinkedBlockingQueue<>(limits.maxConnections()),
                 Thread.ofPlatform().name("takhin-kafka-" + name + "-", 0).factory(),
                 new ThreadPoolExecutor.CallerRunsPolicy());
         executor.allowCoreThreadTimeOut(true);
@@ -130,8 +130,8 @@ public final class KafkaListeners implements AutoCloseable {
     }
 
     /** The maximum number of connections. Thread-safe. */
-    public int connectionsMax() {
-        return connections.connectionsMax();
+    public int maxConnections() {
+        return connections.maxConnections();
     }
 
     /**

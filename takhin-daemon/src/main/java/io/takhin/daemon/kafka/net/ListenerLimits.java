@@ -6,26 +6,26 @@ import java.time.Duration;
  * The limits of a node's listeners. Those of connections and memory count over all listeners, the others for each.
  *
  * @param processors number of threads that serve a listener's connections, 1 or more
- * @param requestBytesMax maximum size of a Produce request; a larger one closes its connection
+ * @param maxRequestBytes maximum size of a Produce request; a larger one closes its connection
  * @param smallRequestBytesMax maximum size of all other requests
- * @param requestFieldsMax maximum number of fields in a request, which bounds the objects that it is parsed into
+ * @param maxRequestFields maximum number of fields in a request, which bounds the objects that it is parsed into
  * @param requestMemoryBytes memory for the requests and responses of all connections, counted as bytes arrive; when it
  *     is used up, only one request at a time is read
- * @param inFlightMax maximum number of unanswered requests of a connection; at the limit it is not read
+ * @param maxInFlight maximum number of unanswered requests of a connection; at the limit it is not read
  * @param idleMax a connection without traffic is closed after this time
  * @param receiveMax timeout for the first request of a connection, and from the first to the last byte of a request
  * @param connectionsPerIpMax maximum number of connections from one address
  */
 public record ListenerLimits(
         int processors,
-        int requestBytesMax,
+        int maxRequestBytes,
         int smallRequestBytesMax,
-        int requestFieldsMax,
+        int maxRequestFields,
         long requestMemoryBytes,
-        int inFlightMax,
+        int maxInFlight,
         Duration idleMax,
         Duration receiveMax,
-        int connectionsMax,
+        int maxConnections,
         int connectionsPerIpMax) {
 
     /** The defaults of the configuration. */
@@ -44,15 +44,15 @@ public record ListenerLimits(
     /** Rejects limits that contradict each other. */
     public ListenerLimits {
         if (processors < 1
-                || requestFieldsMax < 1
-                || inFlightMax < 1
-                || connectionsMax < 1
+                || maxRequestFields < 1
+                || maxInFlight < 1
+                || maxConnections < 1
                 || connectionsPerIpMax < 1) {
             throw new IllegalArgumentException("processors and limits are 1 or more");
         }
         if (smallRequestBytesMax < 1
-                || requestBytesMax < smallRequestBytesMax
-                || requestMemoryBytes < requestBytesMax) {
+                || maxRequestBytes < smallRequestBytesMax
+                || requestMemoryBytes < maxRequestBytes) {
             throw new IllegalArgumentException(
                     "a small request is at most as large as a request, and that as large as the memory for requests");
         }

@@ -35,7 +35,7 @@ final class Processor implements Runnable {
     private final Selector selector;
     private final RenewableChannels channels;
     private final RequestMemory memory;
-    private final int requestBytesMax;
+    private final int maxRequestBytes;
     private final ListenerSecurity security;
     private final Map<String, Connection> connections = new HashMap<>();
     private final RequestPipeline pipeline;
@@ -70,10 +70,10 @@ final class Processor implements Runnable {
         this.selector = selector;
         this.channels = channels;
         this.memory = memory;
-        this.requestBytesMax = limits.requestBytesMax();
+        this.maxRequestBytes = limits.maxRequestBytes();
         this.security = security;
         this.pipeline =
-                new RequestPipeline(selector, starter, memory, limits.inFlightMax(), this::completed, this::close);
+                new RequestPipeline(selector, starter, memory, limits.maxInFlight(), this::completed, this::close);
         this.sweep = new ConnectionSweep(
                 selector, memory, limits.receiveMax(), connections.values(), (connection, reason) -> {
                     starter.logClosed(connection, reason);
@@ -208,7 +208,7 @@ final class Processor implements Runnable {
     private void receiveNext(Connection connection, KafkaChannel channel) {
         new IncomingFrame(
                         connection.id,
-                        requestBytesMax,
+                        maxRequestBytes,
                         memory.share(connection.slot.shared()),
                         () -> pipeline.endInput(connection))
                 .receiveFrom(channel);

@@ -42,7 +42,7 @@ public record RequestParser(
      *     malformed
      */
     ParsedRequest parse(RequestHeader header, ByteBuffer frame, KafkaChannel channel) {
-        var readable = new BoundedReadable(frame, limits.requestFieldsMax());
+        var readable = new BoundedReadable(frame, limits.maxRequestFields());
         var request = request(header, frame, readable);
         return new ParsedRequest(
                 context(header, channel), request, readable.fields(), header.apiKey() == ApiKeys.PRODUCE);
@@ -50,7 +50,7 @@ public record RequestParser(
 
     /** Maximum number of fields in a frame with this many remaining bytes. */
     int fieldsMax(int bytes) {
-        return Math.min(bytes, limits.requestFieldsMax());
+        return Math.min(bytes, limits.maxRequestFields());
     }
 
     /**
@@ -60,7 +60,7 @@ public record RequestParser(
      * @throws InvalidRequestException if the request has too many fields or is malformed
      */
     public static AbstractRequest fromNode(RequestHeader header, ByteBuffer frame) {
-        return body(header, frame, new BoundedReadable(frame, ListenerLimits.DEFAULT.requestFieldsMax()));
+        return body(header, frame, new BoundedReadable(frame, ListenerLimits.DEFAULT.maxRequestFields()));
     }
 
     /** Parses only the body; throws as {@link #parse}. */

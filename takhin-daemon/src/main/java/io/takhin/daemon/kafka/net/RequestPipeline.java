@@ -34,7 +34,7 @@ final class RequestPipeline {
     private final Selector selector;
     private final RequestStarter starter;
     private final RequestMemory memory;
-    private final int inFlightMax;
+    private final int maxInFlight;
     private final Consumer<Exchange> ended;
     private final Consumer<Connection> closer;
     /**
@@ -53,13 +53,13 @@ final class RequestPipeline {
             Selector selector,
             RequestStarter starter,
             RequestMemory memory,
-            int inFlightMax,
+            int maxInFlight,
             Consumer<Exchange> ended,
             Consumer<Connection> closer) {
         this.selector = selector;
         this.starter = starter;
         this.memory = memory;
-        this.inFlightMax = inFlightMax;
+        this.maxInFlight = maxInFlight;
         this.ended = ended;
         this.closer = closer;
     }
@@ -148,7 +148,7 @@ final class RequestPipeline {
         }
         boolean queueFull = memory.queueFull() && connection.queued();
         boolean throttled = connection.isThrottled();
-        boolean full = connection.inFlight() >= inFlightMax
+        boolean full = connection.inFlight() >= maxInFlight
                 || throttled
                 || connection.parked() != null
                 || connection.inputEnded()

@@ -57,14 +57,14 @@ public final class NodeRequests {
      * Sends a request and returns the response. Fails with an IOException if there is no response; the request may have
      * been handled nevertheless.
      */
-    public CompletableFuture<AbstractResponse> ask(int node, AbstractRequest request) {
+    public CompletableFuture<AbstractResponse> call(int node, AbstractRequest request) {
         int self = backend.cluster().nodeId();
         var header = new RequestHeader(request.apiKey(), request.version(), "takhin-node-" + self, 0);
         if (node == self) {
             return handle(header, request);
         }
         return backend.peers()
-                .ask(node, PeerLink.Adapter.KAFKA, request.serializeWithHeader(header))
+                .call(node, PeerLink.Adapter.KAFKA, request.serializeWithHeader(header))
                 .thenApply(answer -> AbstractResponse.parseResponse(answer, header));
     }
 

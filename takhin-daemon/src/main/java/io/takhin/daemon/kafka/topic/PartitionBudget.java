@@ -28,6 +28,6 @@ public record PartitionBudget(int partitionsMax, int partitionsDefault) {
                 : Optional.of(new ApiError(
                         Errors.POLICY_VIOLATION,
                         "the request creates " + sum
-                                + " partitions, more than the limit (kafka.createPartitionsMax) of " + partitionsMax));
+                                + " partitions, more than the limit (kafka.maxCreatePartitions) of " + partitionsMax));
     }
 }

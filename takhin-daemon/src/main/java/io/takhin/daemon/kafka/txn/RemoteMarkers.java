@@ -24,7 +24,7 @@ public record RemoteMarkers(NodeRequests nodes) implements RoutedMarkers.Remote 
                 List.of(partition),
                 marker.version());
         var request = new WriteTxnMarkersRequest.Builder(List.of(entry)).build();
-        return nodes.ask(node, request)
+        return nodes.call(node, request)
                 .thenApply(answer -> Optional.ofNullable(((WriteTxnMarkersResponse) answer)
                                 .errorsByProducerId()
                                 .get(producerId))

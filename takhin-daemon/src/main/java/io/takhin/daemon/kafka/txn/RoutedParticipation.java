@@ -39,11 +39,11 @@ public record RoutedParticipation(Partitions backend, TxnCoordinator local, Node
             return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
         }
         return leader.getAsInt() == backend.cluster().nodeId()
-                ? askLocal(partition, id, writer, adds)
-                : askRemote(leader.getAsInt(), partition, id, writer, adds);
+                ? queryLocal(partition, id, writer, adds)
+                : queryRemote(leader.getAsInt(), partition, id, writer, adds);
     }
 
-    private CompletableFuture<Errors> askLocal(TopicPartition partition, String id, Writer writer, boolean adds) {
+    private CompletableFuture<Errors> queryLocal(TopicPartition partition, String id, Writer writer, boolean adds) {
         var caller = new Caller(writer.producerId(), writer.epoch());
         var answer = adds
                 ? local.add(id, caller, Set.of(partition), TransactionVersion.TV_2)
@@ -52,7 +52,7 @@ public record RoutedParticipation(Partitions backend, TxnCoordinator local, Node
         return answer.exceptionally(TxnErrors::of);
     }
 
-    private CompletableFuture<Errors> askRemote(
+    private CompletableFuture<Errors> queryRemote(
             int node, TopicPartition partition, String id, Writer writer, boolean adds) {
         var topic =
                 new AddPartitionsToTxnTopic().setName(partition.topic()).setPartitions(List.of(partition.partition()));
@@ -65,7 +65,7 @@ public record RoutedParticipation(Partitions backend, TxnCoordinator local, Node
         var request = AddPartitionsToTxnRequest.Builder.forBroker(new AddPartitionsToTxnTransactionCollection(
                         List.of(transaction).iterator()))
                 .build();
-        return nodes.ask(node, request)
+        return nodes.call(node, request)
                 .thenApply(answer -> Optional.ofNullable(
                                 ((AddPartitionsToTxnResponse) answer).errors().get(id))
                         .map(errors -> errors.get(partition))

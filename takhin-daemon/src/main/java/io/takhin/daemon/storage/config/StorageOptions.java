@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param retentionInterval how often retention runs
  * @param cleanerInterval how often compaction runs
  * @param producerIdExpiry producer ids expire after this time without a batch
- * @param transactionTimeoutMax maximum duration of a transaction
+ * @param maxTransactionTimeout maximum duration of a transaction
  * @param cleanerBufferBytes memory for the key table of compaction; 24 bytes for each key
  * @param decompressedBytesMax maximum size of one batch after decompression; larger batches are rejected, and a log
  *     that already contains one is compacted only up to it
@@ -25,7 +25,7 @@ public record StorageOptions(
         Duration retentionInterval,
         Duration cleanerInterval,
         Duration producerIdExpiry,
-        Duration transactionTimeoutMax,
+        Duration maxTransactionTimeout,
         int cleanerBufferBytes,
         long decompressedBytesMax,
         long scrubBytesPerSecond) {

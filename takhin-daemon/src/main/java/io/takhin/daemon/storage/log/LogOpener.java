@@ -111,7 +111,7 @@ public final class LogOpener {
         var tasks = new LogTasks(scheduler);
         var epochs = new LeaderEpochFileCache(name, epochFile, tasks);
         var producerStates = new ProducerStates(
-                name, directory, Math.toIntExact(options.transactionTimeoutMax().toMillis()), producers, time);
+                name, directory, Math.toIntExact(options.maxTransactionTimeout().toMillis()), producers, time);
         var current = new AtomicReference<Supplier<LogConfig>>(() -> config);
         var segments = new ReleasableSegments(
                 name, () -> Objects.requireNonNull(current.get()).get(), time);

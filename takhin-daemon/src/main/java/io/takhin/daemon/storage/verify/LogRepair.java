@@ -118,7 +118,7 @@ public final class LogRepair {
             long before = next;
             var batches = source.from(next);
             for (var header : BatchHeader.readAll(batches)) {
-                if (batches.getLong(header.position()) != next || !header.isSound(batches)) {
+                if (batches.getLong(header.position()) != next || !header.isValid(batches)) {
                     throw new IOException("the other replica has no valid batch at offset " + next);
                 }
                 write(channel, batches.slice(header.position(), header.sizeBytes()), at);

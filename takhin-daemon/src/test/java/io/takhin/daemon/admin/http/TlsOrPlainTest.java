@@ -11,7 +11,7 @@ import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.client.Login;
 import io.takhin.common.admin.client.ServerTrust;
 import io.takhin.common.admin.cluster.Health;
-import io.takhin.daemon.security.ClusterAuthority;
+import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class TlsOrPlainTest {
     void usesTheCipherThatTheClientPrefers(@TempDir Path directory) throws Exception {
         // Given
         var certificates = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
-        certificates.renew(ClusterAuthority.create("c1", Instant.now()), new NodeName("c1", 1));
+        certificates.renew(ClusterCa.create("c1", Instant.now()), new NodeName("c1", 1));
         var tls = certificates.context().orElseThrow();
         for (var preferred : List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256")) {
             try (var listener = ServerSocketChannel.open()
@@ -78,7 +78,7 @@ class TlsOrPlainTest {
     void commandsPreferTheCipherThatIsFastWithoutTheOptimizingCompiler(@TempDir Path directory) throws Exception {
         // Given
         var certificates = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
-        var authority = ClusterAuthority.create("c1", Instant.now());
+        var authority = ClusterCa.create("c1", Instant.now());
         certificates.renew(authority, new NodeName("c1", 1));
         try (var listener = (SSLServerSocket) certificates
                         .context()
@@ -111,7 +111,7 @@ class TlsOrPlainTest {
     void sendsABufferOutsideTheHeap(@TempDir Path directory) throws Exception {
         // Given
         var certificates = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
-        certificates.renew(ClusterAuthority.create("c1", Instant.now()), new NodeName("c1", 1));
+        certificates.renew(ClusterCa.create("c1", Instant.now()), new NodeName("c1", 1));
         try (var listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 var client = certificates
@@ -152,7 +152,7 @@ class TlsOrPlainTest {
     void closesAHandshakeThatArrivesByteByByte(@TempDir Path directory) throws IOException {
         // Given
         var certificates = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
-        certificates.renew(ClusterAuthority.create("c1", Instant.now()), new NodeName("c1", 1));
+        certificates.renew(ClusterCa.create("c1", Instant.now()), new NodeName("c1", 1));
         try (var listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 var client = new Socket(

@@ -10,9 +10,9 @@ import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.AppliedState;
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.CheckpointStore;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.SnapshotStore;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,20 +24,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a replica has when checkpoints are copied and written at the same time, or can't be written. */
+/** What a replica has when snapshots are copied and written at the same time, or can't be written. */
 class AppliedStateTest {
 
     private static final ByteBuffer ALLOCATE = MetadataGroup.toBytes(new MetadataCommand.AllocateProducerIds(10));
 
-    /** A replica of the metadata group with its checkpoints. */
-    private static final class Node implements CheckpointStore {
+    /** A replica of the metadata group with its snapshots. */
+    private static final class Node implements SnapshotStore {
         private final MetadataGroup machine =
                 new MetadataGroup(new HeapMetadataStore(), new KafkaTopicConfigRules(Map.of()), new RecordedFaults());
         private final Deque<Runnable> background = new ArrayDeque<>();
-        private final Checkpointer checkpointer = new Checkpointer("metadata", this, background::add, () -> {});
+        private final Snapshotter snapshotter = new Snapshotter("metadata", this, background::add, () -> {});
         private final AppliedState state = new AppliedState(
-                machine, checkpointer, new AppliedState.Limits(Long.MAX_VALUE, Long.MAX_VALUE), () -> 0);
-        private Optional<Checkpoint> onDisk = Optional.empty();
+                machine, snapshotter, new AppliedState.Limits(Long.MAX_VALUE, Long.MAX_VALUE), () -> 0);
+        private Optional<Snapshot> onDisk = Optional.empty();
         private boolean full;
         private Runnable whenWriting = () -> {};
 
@@ -45,11 +45,11 @@ class AppliedStateTest {
             state.apply(new LogPosition(1, index), ALLOCATE);
         }
 
-        /** Writes the checkpoints that are due from time to time and at the end of a node. */
+        /** Writes the snapshots that are due from time to time and at the end of a node. */
         private void stop() {
             try {
-                state.checkpoint();
-                state.checkpointNow();
+                state.snapshot();
+                state.snapshotNow();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -60,17 +60,17 @@ class AppliedStateTest {
         }
 
         @Override
-        public Optional<Checkpoint> newest() {
+        public Optional<Snapshot> newest() {
             return onDisk;
         }
 
         @Override
-        public void write(Checkpoint checkpoint) throws IOException {
+        public void write(Snapshot snapshot) throws IOException {
             whenWriting.run();
             if (full) {
                 throw new IOException("no space left on device");
             }
-            onDisk = Optional.of(checkpoint);
+            onDisk = Optional.of(snapshot);
         }
 
         @Override
@@ -84,12 +84,12 @@ class AppliedStateTest {
         for (long index = 0; index < entries; index++) {
             leader.apply(index);
         }
-        leader.state.checkpointNow();
+        leader.state.snapshotNow();
         return leader;
     }
 
     @Test
-    void aCopyWhoseCheckpointCannotBeWrittenCountsEachEntryOnce() throws IOException {
+    void aCopyWhoseSnapshotCannotBeWrittenCountsEachEntryOnce() throws IOException {
         // Given
         var leader = leader(5);
         var follower = new Node();
@@ -118,24 +118,24 @@ class AppliedStateTest {
     }
 
     @Test
-    void aCheckpointThatACopyHasOvertakenIsNotWritten() throws IOException {
+    void aSnapshotThatACopyHasOvertakenIsNotWritten() throws IOException {
         // Given
         var leader = leader(5);
         var follower = new Node();
         follower.apply(0);
-        follower.state.checkpoint();
+        follower.state.snapshot();
 
         // When
         follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes());
         follower.background.remove().run();
 
         // Then
-        assertEquals(4, follower.checkpointer.newest().orElseThrow().at().index());
+        assertEquals(4, follower.snapshotter.newest().orElseThrow().at().index());
         assertEquals(4, follower.onDisk.orElseThrow().at().index());
     }
 
     @Test
-    void checkpointsDoNotWaitForACopy() throws IOException {
+    void snapshotsDoNotWaitForACopy() throws IOException {
         // Given
         var leader = leader(5);
         var follower = new Node();
@@ -167,7 +167,7 @@ class AppliedStateTest {
         // When
         follower.state.restart();
         follower.apply(5);
-        follower.state.checkpointNow();
+        follower.state.snapshotNow();
         follower.apply(6);
 
         // Then
@@ -176,7 +176,7 @@ class AppliedStateTest {
     }
 
     @Test
-    void anEntryThatWasAppliedInPartIsNotPartOfACheckpoint() throws IOException {
+    void anEntryThatWasAppliedInPartIsNotPartOfASnapshot() throws IOException {
         // Given
         var node = new Node();
         node.apply(0);

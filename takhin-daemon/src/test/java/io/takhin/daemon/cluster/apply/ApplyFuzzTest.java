@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.daemon.core.metadata.MetadataCommand;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
@@ -77,7 +77,7 @@ class ApplyFuzzTest {
             assertEquals(one.newest().image(), other.newest().image(), () -> "seed " + SEED);
             var loaded = metadata();
             loaded.load(ROUND, one.capture().body());
-            assertEquals(one.newest().image(), loaded.newest().image(), () -> "a checkpoint, seed " + SEED);
+            assertEquals(one.newest().image(), loaded.newest().image(), () -> "a snapshot, seed " + SEED);
         }
     }
 
@@ -104,8 +104,8 @@ class ApplyFuzzTest {
                 }
                 assertEquals(one, other, text(entry));
             }
-            var loaded = DataCheckpoint.of(one, java.util.Set.of()).image();
-            assertEquals(one, loaded, () -> "a checkpoint, seed " + SEED);
+            var loaded = DataSnapshot.of(one, java.util.Set.of()).image();
+            assertEquals(one, loaded, () -> "a snapshot, seed " + SEED);
         }
     }
 

@@ -5,8 +5,8 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.BatchHeader;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -60,7 +60,7 @@ final class CommittedHistory {
 
     private static String text(Object image) {
         var content = image instanceof DataGroupImage data
-                ? DataCheckpoint.of(data, Set.of())
+                ? DataSnapshot.of(data, Set.of())
                 : MetadataGroup.Content.of((MetadataImage) image);
         return new String(RecordJson.toBytes(content), StandardCharsets.UTF_8);
     }

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.LogPosition;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The bytes of entries and checkpoints at each released feature level. Files of a released level are never rewritten;
+ * The bytes of entries and snapshots at each released feature level. Files of a released level are never rewritten;
  * {@code -Dgolden.write=true} creates those of a new one.
  */
 class FormatsTest {
@@ -36,7 +36,7 @@ class FormatsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void entriesAndCheckpointsKeepTheirBytes(int level) throws IOException {
+    void entriesAndSnapshotsKeepTheirBytes(int level) throws IOException {
         // Given
         var file = GOLDEN.resolve("level-" + level + ".txt");
         var lines = lines(level);
@@ -88,7 +88,7 @@ class FormatsTest {
                 var entry = SampleEntries.append().toBytes(level);
                 lines.add("append " + HexFormat.of().formatHex(SampleEntries.bytes(entry)));
                 image = machine.apply(image, 1, ++index, entry.duplicate()).image();
-                lines.add("data-checkpoint " + hex(index, RecordJson.toBytes(DataCheckpoint.of(image, Set.of()))));
+                lines.add("data-checkpoint " + hex(index, RecordJson.toBytes(DataSnapshot.of(image, Set.of()))));
             }
         }
         return lines;
@@ -99,6 +99,6 @@ class FormatsTest {
     }
 
     private static String hex(long index, byte[] body) {
-        return HexFormat.of().formatHex(new Checkpoint(new LogPosition(1, index), body).toBytes());
+        return HexFormat.of().formatHex(new Snapshot(new LogPosition(1, index), body).toBytes());
     }
 }

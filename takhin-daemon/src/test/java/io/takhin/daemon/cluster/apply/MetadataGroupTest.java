@@ -9,7 +9,7 @@ import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.LogPosition;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,15 +28,15 @@ class MetadataGroupTest {
     @TempDir
     private Path directory;
 
-    private Checkpoint checkpoint;
+    private Snapshot snapshot;
 
     @BeforeEach
     void applyAndClose() throws IOException {
-        checkpoint = run(List.of("orders", "payments"));
+        snapshot = run(List.of("orders", "payments"));
     }
 
-    /** A run from nothing that creates topics, takes a checkpoint and ends cleanly. */
-    private Checkpoint run(List<String> topics) throws IOException {
+    /** A run from nothing that creates topics, takes a snapshot and ends cleanly. */
+    private Snapshot run(List<String> topics) throws IOException {
         try (var store = ChronicleMetadataStore.open(directory)) {
             var group = group(store);
             group.clear();
@@ -50,8 +50,7 @@ class MetadataGroupTest {
                 group.apply(1, n + 2, MetadataGroup.toBytes(create).duplicate());
             }
             assertEquals(topics.size(), group.newest().image().topics().size());
-            var taken =
-                    new Checkpoint(new LogPosition(1, INDEX), group.capture().body());
+            var taken = new Snapshot(new LogPosition(1, INDEX), group.capture().body());
             group.suspend(taken);
             return taken;
         }
@@ -62,7 +61,7 @@ class MetadataGroupTest {
     }
 
     /** The names of the topics after a start, and the map's file: a map that is rebuilt has a new one. */
-    private List<String> start(Checkpoint from) throws IOException {
+    private List<String> start(Snapshot from) throws IOException {
         try (var store = ChronicleMetadataStore.open(directory)) {
             var group = group(store);
             group.resume(from);
@@ -86,7 +85,7 @@ class MetadataGroupTest {
         var before = map();
 
         // When
-        var topics = start(checkpoint);
+        var topics = start(snapshot);
 
         // Then
         assertEquals(List.of("orders", "payments"), topics);
@@ -99,20 +98,20 @@ class MetadataGroupTest {
         Files.delete(directory.resolve("CLEAN"));
 
         // When
-        var topics = start(checkpoint);
+        var topics = start(snapshot);
 
         // Then
         assertEquals(List.of("orders", "payments"), topics);
     }
 
     @Test
-    void rebuildsAMapThatDisagreesWithTheCheckpoint() throws IOException {
+    void rebuildsAMapThatDisagreesWithTheSnapshot() throws IOException {
         // Given: the map of another run, at the same index
         run(List.of("other"));
         var before = map();
 
         // When
-        var topics = start(checkpoint);
+        var topics = start(snapshot);
 
         // Then
         assertEquals(List.of("orders", "payments"), topics);

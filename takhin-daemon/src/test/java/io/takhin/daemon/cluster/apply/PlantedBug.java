@@ -10,11 +10,11 @@ enum PlantedBug {
     EARLY_ACKNOWLEDGEMENT("was acknowledged and is nowhere"),
     /** A follower confirms entries that the leader sends again before they are on its disk. */
     REPEATED_ENTRIES_CONFIRMED("lost a committed entry"),
-    /** A checkpoint does not have who wrote what. */
-    CHECKPOINT_WITHOUT_PRODUCERS("differ after entry"),
-    /** A checkpoint claims the entry after its last one. */
-    CHECKPOINT_TOO_NEW("differ after entry"),
-    /** The Raft log is purged up to what was applied, whatever the newest checkpoint has. */
+    /** A snapshot does not have who wrote what. */
+    SNAPSHOT_WITHOUT_PRODUCERS("differ after entry"),
+    /** A snapshot claims the entry after its last one. */
+    SNAPSHOT_TOO_NEW("differ after entry"),
+    /** The Raft log is purged up to what was applied, whatever the newest snapshot has. */
     RAFT_LOG_PURGED_TOO_FAR("can't be applied"),
     /** Each replica decides by its own clock. */
     LOCAL_CLOCK("differ after entry"),

@@ -26,7 +26,7 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
-import io.takhin.raft.checkpoint.Checkpoint;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -75,7 +75,7 @@ class ReplicaRecoveryTest {
         private final Replicas replicas;
         private final DataGroup group;
         private final List<ByteBuffer> log = new ArrayList<>();
-        private Optional<Checkpoint> checkpoint;
+        private Optional<Snapshot> snapshot;
         private long logStart;
         private List<RaftGroupMachine.Source> peers = List.of();
 
@@ -83,9 +83,9 @@ class ReplicaRecoveryTest {
             this(name, Optional.empty());
         }
 
-        /** Starts from a checkpoint. */
-        private Node(String name, Optional<Checkpoint> newest) throws IOException {
-            checkpoint = newest;
+        /** Starts from a snapshot. */
+        private Node(String name, Optional<Snapshot> newest) throws IOException {
+            snapshot = newest;
             store = new KafkaReplicaStore(
                     StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()));
             replicas = new Replicas(logs.of(store));
@@ -107,10 +107,10 @@ class ReplicaRecoveryTest {
                     .getFirst();
         }
 
-        private void writeCheckpoint() throws IOException {
+        private void writeSnapshot() throws IOException {
             var captured = group.capture();
             captured.flush();
-            checkpoint = Optional.of(new Checkpoint(new LogPosition(3, applied()), captured.body()));
+            snapshot = Optional.of(new Snapshot(new LogPosition(3, applied()), captured.body()));
             captured.durable();
         }
 
@@ -119,13 +119,13 @@ class ReplicaRecoveryTest {
         }
 
         @Override
-        public Optional<Checkpoint> checkpoint() {
-            return checkpoint;
+        public Optional<Snapshot> snapshot() {
+            return snapshot;
         }
 
         @Override
-        public void amend(Checkpoint amended) {
-            checkpoint = Optional.of(amended);
+        public void amend(Snapshot amended) {
+            snapshot = Optional.of(amended);
         }
 
         @Override
@@ -184,7 +184,7 @@ class ReplicaRecoveryTest {
         // Given
         var node = node("a");
         node.append(BROKEN, Records.idempotent(7, 0, 0, "one"));
-        node.writeCheckpoint();
+        node.writeSnapshot();
         node.append(BROKEN, Records.idempotent(7, 0, 1, "two"));
         node.logs.fail(BROKEN);
         node.append(BROKEN, Records.idempotent(7, 0, 2, "three"));
@@ -216,7 +216,7 @@ class ReplicaRecoveryTest {
         for (var each : List.of(node, peer)) {
             each.append(BROKEN, Records.batchAt(5, "one"));
             each.append(BROKEN, Records.batchAt(5, "two"));
-            each.writeCheckpoint();
+            each.writeSnapshot();
         }
         node.logStart = 3;
         node.logs.mend();
@@ -226,8 +226,8 @@ class ReplicaRecoveryTest {
         // When: the first peer was just added and has not opened the topic yet
         var added = new Node("c");
         node.peers = List.of(
-                question -> added.group.answer(ByteBuffer.wrap(question)),
-                question -> peer.group.answer(ByteBuffer.wrap(question)));
+                query -> added.group.answer(ByteBuffer.wrap(query)),
+                query -> peer.group.answer(ByteBuffer.wrap(query)));
         node.group.recover(node);
 
         // Then
@@ -256,7 +256,7 @@ class ReplicaRecoveryTest {
             for (int n = 0; n < 20; n++) {
                 each.append(BROKEN, Records.batchAt(5, "record " + n));
             }
-            each.writeCheckpoint();
+            each.writeSnapshot();
             each.append(BROKEN, Records.batchAt(5, "newest"));
         }
         node.store.close();
@@ -264,7 +264,7 @@ class ReplicaRecoveryTest {
         try (var file = FileChannel.open(segment("a"), StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(new byte[150]), file.size() / 2);
         }
-        var restarted = new Node("a", node.checkpoint);
+        var restarted = new Node("a", node.snapshot);
         restarted.log.addAll(node.log);
         restarted.group.apply(3, restarted.applied(), node.log.getLast().duplicate());
         return List.of(restarted, peer);
@@ -289,8 +289,8 @@ class ReplicaRecoveryTest {
                 _ -> {
                     throw new IOException("unreachable");
                 },
-                question -> {
-                    var answer = both.getLast().group.answer(ByteBuffer.wrap(question));
+                query -> {
+                    var answer = both.getLast().group.answer(ByteBuffer.wrap(query));
                     asked.add(answer.length);
                     return answer;
                 });
@@ -311,7 +311,7 @@ class ReplicaRecoveryTest {
         var node = both.getFirst();
 
         // When
-        node.peers = List.of(question -> both.getLast().group.answer(ByteBuffer.wrap(question)));
+        node.peers = List.of(query -> both.getLast().group.answer(ByteBuffer.wrap(query)));
         node.group.recover(node);
 
         // Then
@@ -347,17 +347,17 @@ class ReplicaRecoveryTest {
         peer.append(BROKEN, Records.batch("tombstone"));
         peer.replicas.log(BROKEN).resetTo(0);
         peer.replicas.log(BROKEN).skipTo(2);
-        peer.writeCheckpoint();
-        RaftGroupMachine.Source source = question -> peer.group.answer(ByteBuffer.wrap(question));
+        peer.writeSnapshot();
+        RaftGroupMachine.Source source = query -> peer.group.answer(ByteBuffer.wrap(query));
 
         // When
         node.group.install(
                 3,
-                peer.checkpoint.orElseThrow().body(),
+                peer.snapshot.orElseThrow().body(),
                 source,
                 Duration.ofDays(1).toMillis());
         node.log.add(peer.log.getLast());
-        node.writeCheckpoint();
+        node.writeSnapshot();
 
         // Then
         assertTrue(node.replicas.offline().problem(BROKEN).orElse("").contains("missed deletions"));
@@ -383,29 +383,29 @@ class ReplicaRecoveryTest {
             each.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 7)));
             each.append(BROKEN, Records.batch("one"));
             each.append(BROKEN, Records.batch("two"));
-            each.writeCheckpoint();
+            each.writeSnapshot();
         }
         node.replicas.log(BROKEN).revertTo(1);
         node.replicas.offline().fail(BROKEN, new IOException("damaged"));
         var answers = new AtomicInteger();
-        node.peers = List.of(question -> {
+        node.peers = List.of(query -> {
             if (answers.getAndIncrement() > 1) {
                 throw new IOException("connection reset");
             }
-            return peer.group.answer(ByteBuffer.wrap(question));
+            return peer.group.answer(ByteBuffer.wrap(query));
         });
 
         // When
         node.group.recover(node);
         node.store.close();
         nodes.remove(node);
-        var restarted = new Node("a", node.checkpoint);
+        var restarted = new Node("a", node.snapshot);
 
         // Then
         assertTrue(restarted.replicas.isOffline(BROKEN));
 
         // When
-        restarted.peers = List.of(question -> peer.group.answer(ByteBuffer.wrap(question)));
+        restarted.peers = List.of(query -> peer.group.answer(ByteBuffer.wrap(query)));
         restarted.log.addAll(node.log);
         restarted.group.recover(restarted);
 
@@ -423,7 +423,7 @@ class ReplicaRecoveryTest {
         var broken = TOPIC.withConfigs(Map.of("segment.index.bytes", "4"));
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(broken, 7)));
         assertTrue(node.replicas.isOffline(BROKEN));
-        assertTrue(node.group.isWhole(), "there is nothing that a checkpoint would lack");
+        assertTrue(node.group.isWhole(), "there is nothing that a snapshot would lack");
 
         // When
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(TOPIC, 8)));
@@ -436,7 +436,7 @@ class ReplicaRecoveryTest {
         // When
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(broken, 9)));
         node.apply(DataGroup.toBytes(new DataCommand.DropTopic(TOPIC.id(), 10)));
-        node.writeCheckpoint();
+        node.writeSnapshot();
 
         // Then
         assertTrue(node.replicas.noneOffline());

@@ -15,8 +15,8 @@ import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.port.Records;
 import java.nio.ByteBuffer;
@@ -121,7 +121,7 @@ final class SampleEntries {
                 all.size() - 1,
                 List.of(
                         new DataCommand.Release(List.of(new PartitionId(ORDERS, 0))),
-                        new DataCommand.Adopt(List.of(new DataCheckpoint.Topic(TOPIC, 7, List.of())))));
+                        new DataCommand.Adopt(List.of(new DataSnapshot.Topic(TOPIC, 7, List.of())))));
         return all;
     }
 

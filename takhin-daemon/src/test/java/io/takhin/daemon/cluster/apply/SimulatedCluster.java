@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * Three nodes with virtual time and simulated disks, and the code under test between them: {@link AppliedState}, the
- * machines of the groups, {@link CatchUp}, {@link ReplicaRecovery} and the checkpoints. One thread does all, in an
- * order that follows from the seed.
+ * machines of the groups, {@link CatchUp}, {@link ReplicaRecovery} and the snapshots. One thread does all, in an order
+ * that follows from the seed.
  */
 final class SimulatedCluster {
 
@@ -120,19 +120,19 @@ final class SimulatedCluster {
 
     /** A peer as a node asks it; others go on while it waits. */
     RaftGroupMachine.Source source(int asking, int peer, String group) {
-        return question -> {
+        return query -> {
             nodes.get(asking).meanwhile();
             var replica = replica(peer, group).orElseThrow(() -> new IOException("node " + peer + " is unreachable"));
-            var checkpointer = replica.checkpointer();
-            return switch (RecordJson.read(question, ReplicaQuery.class, RecordJson.Unknown.REFUSE)) {
+            var snapshotter = replica.snapshotter();
+            return switch (RecordJson.read(query, ReplicaQuery.class, RecordJson.Unknown.REFUSE)) {
                 case ReplicaQuery.NewestCheckpoint newest ->
-                    checkpointer
+                    snapshotter
                             .newestForCopy()
-                            .orElseThrow(() -> new IOException("there is no checkpoint yet"))
+                            .orElseThrow(() -> new IOException("there is no snapshot yet"))
                             .toBytes();
                 default -> {
-                    checkpointer.extend();
-                    yield replica.answer(question);
+                    snapshotter.extend();
+                    yield replica.answer(query);
                 }
             };
         };
@@ -184,7 +184,7 @@ final class SimulatedCluster {
         } else if (what < 930) {
             unlessEnded(node::work);
         } else if (what < 932) {
-            unlessEnded(() -> node.groups().forEach(SimulatedReplica::writeCheckpoint));
+            unlessEnded(() -> node.groups().forEach(SimulatedReplica::writeSnapshot));
         } else if (what < 960) {
             unlessEnded(() -> any(node.groups()).ifPresent(SimulatedReplica::recover));
         } else {
@@ -297,7 +297,7 @@ final class SimulatedCluster {
                 pass();
             }
             nodes.forEach(node -> unlessEnded(() -> node.groups().forEach(SimulatedReplica::recover)));
-            nodes.forEach(node -> unlessEnded(() -> node.groups().forEach(SimulatedReplica::writeCheckpoint)));
+            nodes.forEach(node -> unlessEnded(() -> node.groups().forEach(SimulatedReplica::writeSnapshot)));
             splits.finish();
             operators.reconcile();
             clients.retry();

@@ -2,11 +2,11 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.replica.DataCheckpoint;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.raft.LogPosition;
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.CheckpointStore;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +19,7 @@ import java.util.Set;
 final class SimulatedDisk {
 
     private final Map<PartitionId, SimulatedFile> files = new LinkedHashMap<>();
-    private final Map<String, byte[]> checkpoints = new HashMap<>();
+    private final Map<String, byte[]> snapshots = new HashMap<>();
     private final Random random;
     private final CommittedHistory history;
     private final PlantedBug bug;
@@ -51,7 +51,7 @@ final class SimulatedDisk {
         failing = isFailing;
     }
 
-    boolean isSound() {
+    boolean isValid() {
         return !full && !failing;
     }
 
@@ -117,19 +117,19 @@ final class SimulatedDisk {
             return bug;
         }
 
-        CheckpointStore checkpoints(String group) {
-            return new CheckpointStore() {
+        SnapshotStore snapshots(String group) {
+            return new SnapshotStore() {
                 @Override
-                public Optional<Checkpoint> newest() throws IOException {
-                    var bytes = checkpoints.get(group);
-                    return bytes == null ? Optional.empty() : Optional.of(Checkpoint.read(bytes));
+                public Optional<Snapshot> newest() throws IOException {
+                    var bytes = snapshots.get(group);
+                    return bytes == null ? Optional.empty() : Optional.of(Snapshot.read(bytes));
                 }
 
                 @Override
-                public void write(Checkpoint checkpoint) throws IOException {
+                public void write(Snapshot snapshot) throws IOException {
                     access();
                     Mount.this.write();
-                    checkpoints.put(group, changed(group, checkpoint).toBytes());
+                    snapshots.put(group, changed(group, snapshot).toBytes());
                 }
 
                 @Override
@@ -140,18 +140,18 @@ final class SimulatedDisk {
         }
     }
 
-    private Checkpoint changed(String group, Checkpoint checkpoint) {
-        if (bug == PlantedBug.CHECKPOINT_TOO_NEW) {
-            var at = checkpoint.at();
-            return new Checkpoint(new LogPosition(at.term(), at.index() + 1), checkpoint.body());
+    private Snapshot changed(String group, Snapshot snapshot) {
+        if (bug == PlantedBug.SNAPSHOT_TOO_NEW) {
+            var at = snapshot.at();
+            return new Snapshot(new LogPosition(at.term(), at.index() + 1), snapshot.body());
         }
-        if (bug == PlantedBug.CHECKPOINT_WITHOUT_PRODUCERS && group.startsWith("data")) {
-            var image = DataGroup.imageOf(checkpoint.body());
+        if (bug == PlantedBug.SNAPSHOT_WITHOUT_PRODUCERS && group.startsWith("data")) {
+            var image = DataGroup.imageOf(snapshot.body());
             for (var partition : image.partitions().toList()) {
                 image = image.with(partition, image.partition(partition).with(Producers.NONE));
             }
-            return new Checkpoint(checkpoint.at(), RecordJson.toBytes(DataCheckpoint.of(image, Set.of())));
+            return new Snapshot(snapshot.at(), RecordJson.toBytes(DataSnapshot.of(image, Set.of())));
         }
-        return checkpoint;
+        return snapshot;
     }
 }

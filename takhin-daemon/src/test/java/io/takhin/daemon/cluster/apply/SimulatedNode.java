@@ -5,7 +5,7 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -80,28 +80,26 @@ final class SimulatedNode {
             var images = new ArrayList<DataGroupImage>();
             for (int number = 0; number < SimulatedCluster.DATA_GROUPS; number++) {
                 var replica = replica("data-" + number, new DataGroup(number, opened, new Signals(), faults), mounted);
-                replica.checkpointer()
-                        .newest()
-                        .ifPresent(checkpoint -> images.add(DataGroup.imageOf(checkpoint.body())));
+                replica.snapshotter().newest().ifPresent(snapshot -> images.add(DataGroup.imageOf(snapshot.body())));
                 all.add(replica);
             }
             opened.open(images, (_, _) -> {});
             for (var replica : all) {
-                var checkpoint = replica.checkpointer().newest();
-                if (checkpoint.isPresent()) {
-                    var at = checkpoint.get().at();
-                    replica.machine().load(at.index(), checkpoint.get().body());
+                var snapshot = replica.snapshotter().newest();
+                if (snapshot.isPresent()) {
+                    var at = snapshot.get().at();
+                    replica.machine().load(at.index(), snapshot.get().body());
                 }
             }
             var lacking = all.stream()
-                    .flatMap(replica -> replica.checkpointer().newest().stream()
-                            .filter(_ -> replica.machine() instanceof DataGroup))
-                    .flatMap(checkpoint -> DataGroup.read(checkpoint.body()).incomplete().stream())
+                    .flatMap(replica ->
+                            replica.snapshotter().newest().stream().filter(_ -> replica.machine() instanceof DataGroup))
+                    .flatMap(snapshot -> DataGroup.read(snapshot.body()).incomplete().stream())
                     .toList();
             for (var offline : opened.offline().list()) {
                 // A topic that was deleted may be placed once more by a leader that lags, without its records.
                 CommittedHistory.check(
-                        !disk.isSound()
+                        !disk.isValid()
                                 || lacking.contains(offline.partition())
                                 || cluster.operators()
                                         .hasDeleted(offline.partition().topicId()),
@@ -111,17 +109,16 @@ final class SimulatedNode {
             groups = List.copyOf(all);
             groups.forEach(SimulatedReplica::start);
         } catch (IOException e) {
-            CommittedHistory.check(!disk.isSound(), "a node with a sound disk can't start: " + e);
+            CommittedHistory.check(!disk.isValid(), "a node with a sound disk can't start: " + e);
             mounted.end();
         }
     }
 
     private SimulatedReplica replica(String name, ClusterMachine machine, SimulatedDisk.Mount mounted)
             throws IOException {
-        var checkpointer =
-                new Checkpointer(name, mounted.checkpoints(name), tasks::add, this::purge, cluster::nanoTime);
-        checkpointer.open();
-        return new SimulatedReplica(this, name, cluster.raft(name), machine, checkpointer);
+        var snapshotter = new Snapshotter(name, mounted.snapshots(name), tasks::add, this::purge, cluster::nanoTime);
+        snapshotter.open();
+        return new SimulatedReplica(this, name, cluster.raft(name), machine, snapshotter);
     }
 
     private void purge() {
@@ -151,7 +148,7 @@ final class SimulatedNode {
         }
         for (var group : groups) {
             try {
-                group.checkpointNow();
+                group.snapshotNow();
             } catch (IOException e) {
                 // The one before counts.
             }

@@ -171,7 +171,7 @@ final class SimulatedRaft {
         purged[node] = Math.max(purged[node], (int) Math.min(index + 1, synced[node]));
     }
 
-    /** A node has a checkpoint in place of the entries up to this one. */
+    /** A node has a snapshot in place of the entries up to this one. */
     void adopt(int node, long index) {
         if (received[node] <= index) {
             received[node] = (int) index + 1;

@@ -5,8 +5,8 @@ import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.AppliedState;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.apply.RaftGroupStateMachine;
-import io.takhin.raft.checkpoint.Checkpoint;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.Snapshot;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,12 +21,12 @@ final class SimulatedReplica implements RaftGroupMachine.History {
     private final String name;
     private final SimulatedRaft raft;
     private final ClusterMachine machine;
-    private final Checkpointer checkpointer;
+    private final Snapshotter snapshotter;
     private final AppliedState state;
 
     /** The next entry that Ratis would hand on. */
     private long next;
-    /** The last entry of a copied checkpoint that Ratis has not adopted, -1 for none. */
+    /** The last entry of a copied snapshot that Ratis has not adopted, -1 for none. */
     private long copied = -1;
     /** Whether something is done under the state's lock. */
     private boolean locked;
@@ -35,13 +35,13 @@ final class SimulatedReplica implements RaftGroupMachine.History {
     private boolean recovering;
 
     SimulatedReplica(
-            SimulatedNode node, String name, SimulatedRaft raft, ClusterMachine machine, Checkpointer checkpointer) {
+            SimulatedNode node, String name, SimulatedRaft raft, ClusterMachine machine, Snapshotter snapshotter) {
         this.node = node;
         this.name = name;
         this.raft = raft;
         this.machine = machine;
-        this.checkpointer = checkpointer;
-        this.state = new AppliedState(machine, checkpointer, LIMITS, node.cluster()::nanoTime);
+        this.snapshotter = snapshotter;
+        this.state = new AppliedState(machine, snapshotter, LIMITS, node.cluster()::nanoTime);
     }
 
     String name() {
@@ -56,8 +56,8 @@ final class SimulatedReplica implements RaftGroupMachine.History {
         return machine;
     }
 
-    Checkpointer checkpointer() {
-        return checkpointer;
+    Snapshotter snapshotter() {
+        return snapshotter;
     }
 
     int node() {
@@ -72,7 +72,7 @@ final class SimulatedReplica implements RaftGroupMachine.History {
         return !locked;
     }
 
-    /** Takes part from the newest checkpoint on. */
+    /** Takes part from the newest snapshot on. */
     void start() {
         state.restart();
         long last = state.last().index();
@@ -101,7 +101,7 @@ final class SimulatedReplica implements RaftGroupMachine.History {
         }
     }
 
-    /** Takes entries from the leader; none while a copy of its checkpoint is not adopted. */
+    /** Takes entries from the leader; none while a copy of its snapshot is not adopted. */
     void receive() {
         if (!installing && copied < 0) {
             raft.replicate(node.id(), !node.disk().isFull());
@@ -162,7 +162,7 @@ final class SimulatedReplica implements RaftGroupMachine.History {
                         + expected);
     }
 
-    /** Copies the leader's checkpoint if its log no longer has what this node needs, or adopts one that was copied. */
+    /** Copies the leader's snapshot if its log no longer has what this node needs, or adopts one that was copied. */
     void install() throws IOException {
         if (copied >= 0) {
             if (node.cluster().random().nextInt(4) > 0) {
@@ -170,15 +170,15 @@ final class SimulatedReplica implements RaftGroupMachine.History {
                 return;
             }
             state.restart();
-            next = checkpointer.newest().orElseThrow().at().index() + 1;
+            next = snapshotter.newest().orElseThrow().at().index() + 1;
             raft.adopt(node.id(), copied);
             copied = -1;
         } else if (!installing && (raft.lagsTooFar(node.id()) || isToldNeedlessly())) {
             var leader = node.cluster().source(node.id(), raft.leader(), name);
             installing = true;
             try {
-                copied = state.install(question -> {
-                            var answer = leader.ask(question);
+                copied = state.install(query -> {
+                            var answer = leader.query(query);
                             // All questions but the first are asked under the lock.
                             locked = true;
                             return answer;
@@ -209,36 +209,36 @@ final class SimulatedReplica implements RaftGroupMachine.History {
     }
 
     /** As from time to time. */
-    void writeCheckpoint() {
+    void writeSnapshot() {
         if (!locked) {
-            state.checkpoint();
+            state.snapshot();
         }
     }
 
     /** As at the end of a process. */
-    void checkpointNow() throws IOException {
-        locked(state::checkpointNow);
+    void snapshotNow() throws IOException {
+        locked(state::snapshotNow);
     }
 
     /** The last entry that the Raft log may let go. */
     void purge() {
         long index = node.cluster().bug() == PlantedBug.RAFT_LOG_PURGED_TOO_FAR
                 ? state.last().index()
-                : checkpointer.releasableIndex();
-        // Ratis refuses a checkpoint that is newer than what it handed on, as one is that was copied.
+                : snapshotter.releasableIndex();
+        // Ratis refuses a snapshot that is newer than what it handed on, as one is that was copied.
         if (index < next) {
             raft.purge(node.id(), index);
         }
     }
 
     @Override
-    public Optional<Checkpoint> checkpoint() {
-        return checkpointer.newest();
+    public Optional<Snapshot> snapshot() {
+        return snapshotter.newest();
     }
 
     @Override
-    public void amend(Checkpoint amended) throws IOException {
-        checkpointer.amend(amended);
+    public void amend(Snapshot amended) throws IOException {
+        snapshotter.amend(amended);
     }
 
     @Override
@@ -272,7 +272,7 @@ final class SimulatedReplica implements RaftGroupMachine.History {
     }
 
     /** Answers a peer. */
-    byte[] answer(byte[] question) throws IOException {
-        return machine.answer(ByteBuffer.wrap(question));
+    byte[] answer(byte[] query) throws IOException {
+        return machine.answer(ByteBuffer.wrap(query));
     }
 }

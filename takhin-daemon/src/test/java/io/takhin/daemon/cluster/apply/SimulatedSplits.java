@@ -85,14 +85,14 @@ final class SimulatedSplits implements Regrouper.DataGroups {
         }
     }
 
-    /** The worst moment: the first group's checkpoint no longer has the partitions. */
+    /** The worst moment: the first group's snapshot no longer has the partitions. */
     private void losePowerWhenForgotten() throws IOException {
         await(this::isQuiet);
         cluster.operators().reconcile();
-        awaitCheckpoint(0, command(0, new DataCommand.ForgetProducers(0)).index());
+        awaitSnapshot(0, command(0, new DataCommand.ForgetProducers(0)).index());
         await(() -> {
             var replicas = cluster.replicas("data-0");
-            replicas.forEach(SimulatedReplica::writeCheckpoint);
+            replicas.forEach(SimulatedReplica::writeSnapshot);
             return replicas.stream().allMatch(SimulatedReplica::isCurrent);
         });
         cluster.losePower();
@@ -114,14 +114,14 @@ final class SimulatedSplits implements Regrouper.DataGroups {
     }
 
     @Override
-    public void awaitCheckpoint(int group, long index) throws IOException {
+    public void awaitSnapshot(int group, long index) throws IOException {
         await(() -> {
             var replicas = cluster.replicas("data-" + group);
-            replicas.forEach(SimulatedReplica::writeCheckpoint);
+            replicas.forEach(SimulatedReplica::writeSnapshot);
             return replicas.stream()
-                            .filter(replica -> replica.checkpointer()
+                            .filter(replica -> replica.snapshotter()
                                             .newest()
-                                            .map(checkpoint -> checkpoint.at().index())
+                                            .map(snapshot -> snapshot.at().index())
                                             .orElse(-1L)
                                     >= index)
                             .count()

@@ -55,7 +55,7 @@ class MemberMonitorTest {
             assertTrue(watch.alive(2));
 
             // When
-            watch.ask();
+            watch.query();
 
             // Then: it counts as unreachable without a timeout
             assertFalse(watch.alive(2));

@@ -38,12 +38,12 @@ class MembershipPlanTest {
     }
 
     @Test
-    void goesBackToAListenerThatIsToBeKept() {
+    void goesBackToALearnerThatIsToBeKept() {
         // When
         var plan = MembershipPlan.add(THREE, node(4), false, true);
 
         // Then
-        assertEquals(THREE.withListener(node(4)), plan.fallback());
+        assertEquals(THREE.withLearner(node(4)), plan.fallback());
     }
 
     @Test
@@ -78,9 +78,9 @@ class MembershipPlanTest {
     }
 
     @Test
-    void takesAListenerOutBeforeItVotes() {
+    void takesALearnerOutBeforeItVotes() {
         // Given
-        var before = THREE.withListener(node(4));
+        var before = THREE.withLearner(node(4));
 
         // When
         var plan = MembershipPlan.promote(before, 4);

@@ -50,21 +50,21 @@ class PeerRegistryTest {
         return node(2, "second", start, "db2:7000");
     }
 
-    private String judge(PeerIdentity peer) {
+    private String check(PeerIdentity peer) {
         return registry.checkCaller(peer, 1);
     }
 
     @Test
     void admitsMembersAndWhoBelongsToNoClusterYet() {
-        assertEquals("", judge(node2("a")));
-        assertEquals("", judge(PeerIdentity.joining(7, "db7:7000")));
+        assertEquals("", check(node2("a")));
+        assertEquals("", check(PeerIdentity.joining(7, "db7:7000")));
         assertEquals(List.of(), registry.problems());
     }
 
     @Test
     void refusesAnotherClusterAndTellsTheWayOut() {
         // When: a node starts with an old disk
-        var refusal = judge(new PeerIdentity("other", 2, "second", 0, "a", "db2:7000", Map.of(), null));
+        var refusal = check(new PeerIdentity("other", 2, "second", 0, "a", "db2:7000", Map.of(), null));
 
         // Then
         assertTrue(refusal.contains("belongs to cluster other"), refusal);
@@ -74,33 +74,33 @@ class PeerRegistryTest {
 
     @Test
     void refusesACopyOfItsOwnDirectoryAndItsOwnIdUsedTwice() {
-        assertTrue(judge(node(1, "first", "b", "db4:7000")).contains("a copy of its data directory"));
-        assertTrue(judge(node(1, "fifth", "b", "db4:7000")).contains("is used twice"));
+        assertTrue(check(node(1, "first", "b", "db4:7000")).contains("a copy of its data directory"));
+        assertTrue(check(node(1, "fifth", "b", "db4:7000")).contains("is used twice"));
     }
 
     @Test
     void refusesACopyOfARunningMemberAndAdmitsItsNextProcess() {
         // Given
-        judge(node2("a"));
+        check(node2("a"));
         registry.connected(node2("a"));
 
         // When
-        var copy = judge(node2("b"));
+        var copy = check(node2("b"));
         registry.disconnected(node2("a"));
 
         // Then
         assertTrue(copy.contains("already runs at db2:7000"), copy);
-        assertEquals("", judge(node2("b")), "it was started again");
+        assertEquals("", check(node2("b")), "it was started again");
     }
 
     @Test
     void refusesAMemberWhoseDiskIsOlderThanWhatItHad() {
         // Given
-        judge(node2("a"));
+        check(node2("a"));
         registry.statusReceived(status(node2("a"), 200));
 
         // When: a node is restored from an old image
-        var refusal = judge(node2("b"));
+        var refusal = check(node2("b"));
 
         // Then
         assertTrue(refusal.contains("it has data-0 up to entry 100, but had 200"), refusal);
@@ -109,11 +109,11 @@ class PeerRegistryTest {
     @Test
     void reportsNoProblemWhileAMemberOpensItsLogs() {
         // Given
-        judge(node2("a"));
+        check(node2("a"));
         registry.statusReceived(status(node2("a"), 100));
 
         // When: it was started again, and answers before its logs are open
-        var refusal = judge(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of(), null));
+        var refusal = check(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of(), null));
 
         // Then
         assertTrue(refusal.contains("is starting"), refusal);
@@ -123,11 +123,11 @@ class PeerRegistryTest {
     @Test
     void admitsAMemberThatHasGivenUpADataGroup() {
         // Given
-        judge(node2("a"));
+        check(node2("a"));
         registry.statusReceived(status(node2("a"), 100));
 
         // When
-        var refusal = judge(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of("metadata", 7L), null));
+        var refusal = check(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of("metadata", 7L), null));
 
         // Then
         assertEquals("", refusal);
@@ -136,29 +136,29 @@ class PeerRegistryTest {
     @Test
     void refusesAnIncarnationThatTheClusterDidNotAdd() {
         // Given
-        judge(node2("a"));
+        check(node2("a"));
 
         // When
-        var refusal = judge(node(2, "unknown", "b", "db2:7000"));
+        var refusal = check(node(2, "unknown", "b", "db2:7000"));
         registry = registry();
 
         // Then
         assertTrue(refusal.contains("does not know"), refusal);
-        assertFalse(judge(node(2, "unknown", "b", "db2:7000")).isEmpty(), "it is remembered");
+        assertFalse(check(node(2, "unknown", "b", "db2:7000")).isEmpty(), "it is remembered");
         var added = new PeerIdentity(CLUSTER, 2, "added", 17, "c", "db2:7000", Map.of(), null);
-        assertEquals("", judge(added));
-        assertFalse(judge(node2("d")).isEmpty(), "the one before it");
+        assertEquals("", check(added));
+        assertFalse(check(node2("d")).isEmpty(), "the one before it");
     }
 
     @Test
     void followsMembersThatSwapTheirAddresses() {
         // Given
-        judge(node2("a"));
-        judge(node(3, "third", "a", "db3:7000"));
+        check(node2("a"));
+        check(node(3, "third", "a", "db3:7000"));
 
         // When
-        assertEquals("", judge(node(2, "second", "b", "db3:7000")));
-        assertEquals("", judge(node(3, "third", "b", "db2:7000")));
+        assertEquals("", check(node(2, "second", "b", "db3:7000")));
+        assertEquals("", check(node(3, "third", "b", "db2:7000")));
 
         // Then
         assertEquals("db3:7000", registry.addressOf(new RaftMember(2, "db2:7000")));
@@ -180,7 +180,7 @@ class PeerRegistryTest {
     void supportsOnlyCandidatesThatCanLeadOnceItCanLeadItself() {
         // Given
         int candidate = 2;
-        judge(node2("a"));
+        check(node2("a"));
         assertTrue(registry.supports(candidate), "no node serves clients yet");
 
         // When
@@ -188,7 +188,7 @@ class PeerRegistryTest {
         boolean unknown = registry.supports(candidate);
         registry.statusReceived(status(node2("a"), 100));
         boolean serving = registry.supports(candidate);
-        judge(node2("b"));
+        check(node2("b"));
         boolean restarted = registry.supports(candidate);
 
         // Then

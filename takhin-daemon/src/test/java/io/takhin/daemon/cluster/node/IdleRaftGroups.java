@@ -7,8 +7,8 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.apply.AppliedState;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupStateMachine;
-import io.takhin.raft.checkpoint.CheckpointDirectory;
-import io.takhin.raft.checkpoint.Checkpointer;
+import io.takhin.raft.snapshot.SnapshotDirectory;
+import io.takhin.raft.snapshot.Snapshotter;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class IdleRaftGroups {
     public static List<RaftGroupStateMachine> of(RaftGroupIds ids, Path directory) {
         return ids.all()
                 .map(id -> {
-                    var checkpoints = new CheckpointDirectory(directory.resolve(ids.name(id)));
+                    var snapshots = new SnapshotDirectory(directory.resolve(ids.name(id)));
                     return new RaftGroupStateMachine(
                             id,
                             new RaftGroupStateMachine.Parts(
@@ -34,7 +34,7 @@ public final class IdleRaftGroups {
                                             new HeapMetadataStore(),
                                             new KafkaTopicConfigRules(Map.of()),
                                             new RecordedFaults()),
-                                    new Checkpointer(ids.name(id), checkpoints, Runnable::run, () -> {}),
+                                    new Snapshotter(ids.name(id), snapshots, Runnable::run, () -> {}),
                                     Runnable::run,
                                     IGNORED,
                                     new AppliedState.Limits(Long.MAX_VALUE, Long.MAX_VALUE)));

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 public final class NoMessages implements PeerMessageHandler {
 
     @Override
-    public boolean isPublic(ByteBuffer question) {
+    public boolean isPublic(ByteBuffer query) {
         return false;
     }
 

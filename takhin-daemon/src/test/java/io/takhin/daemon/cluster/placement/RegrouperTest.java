@@ -47,11 +47,10 @@ class RegrouperTest implements Regrouper.DataGroups {
     }
 
     @Test
-    void bothGroupsHaveACheckpointBeforeClientsAreDirectedToTheNextOne() throws IOException {
+    void bothGroupsHaveASnapshotBeforeClientsAreDirectedToTheNextOne() throws IOException {
         new Regrouper(this).run(start(0), metadata, index);
 
-        assertEquals(
-                List.of("PlaceTopic 0", "checkpoint 0", "Release 0", "checkpoint 0", "Adopt 1", "checkpoint 1"), steps);
+        assertEquals(List.of("PlaceTopic 0", "snapshot 0", "Release 0", "snapshot 0", "Adopt 1", "snapshot 1"), steps);
     }
 
     @Test
@@ -92,8 +91,8 @@ class RegrouperTest implements Regrouper.DataGroups {
     }
 
     @Override
-    public void awaitCheckpoint(int group, long entry) {
-        steps.add("checkpoint " + group);
+    public void awaitSnapshot(int group, long entry) {
+        steps.add("snapshot " + group);
     }
 
     @Override

@@ -24,10 +24,10 @@ import io.takhin.daemon.core.placement.PlacementNode;
 import io.takhin.daemon.core.placement.PlacementPlanner;
 import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.core.replica.CommandReply;
-import io.takhin.daemon.core.replica.DataCheckpoint;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.TopicUpdates;
 import java.io.IOException;
 import java.time.Duration;
@@ -273,7 +273,7 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
     @Override
     public CommandReply command(int group, DataCommand command) throws IOException {
         if (bug == PlantedBug.RELEASE_IGNORED && command instanceof DataCommand.Release(var released)) {
-            var states = DataCheckpoint.partitions(group(group).committed().image(), released);
+            var states = DataSnapshot.partitions(group(group).committed().image(), released);
             return new CommandReply(null, null, 0, 0, states);
         }
         var answer = new AtomicReference<CommandReply>();
@@ -291,9 +291,9 @@ final class SimulatedPlacement implements Regrouper.DataGroups {
         return Optional.ofNullable(answer.get()).orElseThrow(() -> new IOException("no answer"));
     }
 
-    /** What checkpoints are for is simulated with disks, by {@code ReplicaSimulationTest}. */
+    /** What snapshots are for is simulated with disks, by {@code ReplicaSimulationTest}. */
     @Override
-    public void awaitCheckpoint(int group, long index) {}
+    public void awaitSnapshot(int group, long index) {}
 
     @Override
     public DataGroupImage remainder(int group, int node) throws IOException {

@@ -95,7 +95,7 @@ class ControlMachineTest {
     }
 
     @Test
-    void drainsTwiceAsOnceAndKeepsItInACheckpoint() {
+    void drainsTwiceAsOnceAndKeepsItInASnapshot() {
         // Given
         var drained = after(MetadataImage.EMPTY, new DrainNode(2, true), new DrainNode(2, true));
 

@@ -78,13 +78,13 @@ class KafkaListenerIT {
     private final BlockingQueue<CompletableFuture<Reply>> unpipelined = new LinkedBlockingQueue<>();
     private KafkaListeners listener;
 
-    private static ListenerLimits limits(int inFlightMax, Duration receiveMax, int perIpMax) {
-        return limits(inFlightMax, Duration.ofMinutes(10), receiveMax, perIpMax);
+    private static ListenerLimits limits(int maxInFlight, Duration receiveMax, int perIpMax) {
+        return limits(maxInFlight, Duration.ofMinutes(10), receiveMax, perIpMax);
     }
 
-    private static ListenerLimits limits(int inFlightMax, Duration idleMax, Duration receiveMax, int perIpMax) {
+    private static ListenerLimits limits(int maxInFlight, Duration idleMax, Duration receiveMax, int perIpMax) {
         return new ListenerLimits(
-                2, 1 << 20, 1 << 16, 10_000, REQUEST_MEMORY_BYTES, inFlightMax, idleMax, receiveMax, 100, perIpMax);
+                2, 1 << 20, 1 << 16, 10_000, REQUEST_MEMORY_BYTES, maxInFlight, idleMax, receiveMax, 100, perIpMax);
     }
 
     private static KafkaListeners bind(ListenerLimits limits) throws IOException {

@@ -98,6 +98,6 @@ public class RequestParserBenchmark extends PathBenchmark {
         return parser.request(
                 RequestParser.header(frame),
                 frame,
-                new BoundedReadable(frame, parser.limits().requestFieldsMax()));
+                new BoundedReadable(frame, parser.limits().maxRequestFields()));
     }
 }

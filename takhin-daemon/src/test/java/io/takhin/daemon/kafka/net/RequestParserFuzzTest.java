@@ -58,14 +58,14 @@ class RequestParserFuzzTest {
         var usual = ListenerLimits.DEFAULT;
         var limits = new ListenerLimits(
                 usual.processors(),
-                usual.requestBytesMax(),
+                usual.maxRequestBytes(),
                 usual.smallRequestBytesMax(),
                 FIELDS_MAX,
                 usual.requestMemoryBytes(),
-                usual.inFlightMax(),
+                usual.maxInFlight(),
                 usual.idleMax(),
                 usual.receiveMax(),
-                usual.connectionsMax(),
+                usual.maxConnections(),
                 usual.connectionsPerIpMax());
         List<ApiHandler<?>> handlers = new ArrayList<>();
         for (var key : ApiKeys.clientApis()) {
@@ -129,7 +129,7 @@ class RequestParserFuzzTest {
             return parser.request(
                                     header,
                                     frame,
-                                    new BoundedReadable(frame, parser.limits().requestFieldsMax()))
+                                    new BoundedReadable(frame, parser.limits().maxRequestFields()))
                             .apiKey()
                     == header.apiKey();
         } catch (InvalidRequestException e) {

@@ -75,14 +75,14 @@ class SaslLoginTest {
                         new AnonymousClients(InstantSource.system()))),
                 new ListenerLimits(
                         1,
-                        limits.requestBytesMax(),
+                        limits.maxRequestBytes(),
                         limits.smallRequestBytesMax(),
-                        limits.requestFieldsMax(),
+                        limits.maxRequestFields(),
                         limits.requestMemoryBytes(),
-                        limits.inFlightMax(),
+                        limits.maxInFlight(),
                         limits.idleMax(),
                         limits.receiveMax(),
-                        limits.connectionsMax(),
+                        limits.maxConnections(),
                         limits.connectionsPerIpMax()));
         listener.start(new ApiRegistry(List.of()));
     }

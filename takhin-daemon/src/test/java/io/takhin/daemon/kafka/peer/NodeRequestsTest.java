@@ -50,7 +50,7 @@ class NodeRequestsTest implements PeerLink {
     }
 
     @Override
-    public CompletableFuture<ByteBuffer> ask(int node, Adapter adapter, ByteBuffer request) {
+    public CompletableFuture<ByteBuffer> call(int node, Adapter adapter, ByteBuffer request) {
         throw new UnsupportedOperationException("only answers");
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CommitsTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(5, 6));
-    private static final int PATIENCE_S = 20;
+    private static final int AWAIT_TIMEOUT_S = 20;
 
     @TempDir
     private Path directory;
@@ -63,7 +63,7 @@ class CommitsTest {
         var monitor = division;
         synchronized (monitor) {
             answer = submit(1);
-            var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
+            var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_TIMEOUT_S);
             while (division.getRaftLog().getFlushIndex() <= committed && System.nanoTime() < deadline) {
                 Thread.onSpinWait();
             }
@@ -73,14 +73,14 @@ class CommitsTest {
             assertEquals(committed, division.getRaftLog().getLastCommittedIndex());
             assertFalse(answer.isDone());
         }
-        assertTrue(answer.get(PATIENCE_S, TimeUnit.SECONDS).isSuccess());
+        assertTrue(answer.get(AWAIT_TIMEOUT_S, TimeUnit.SECONDS).isSuccess());
     }
 
     private RaftClientReply write(long call) throws Exception {
-        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
+        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_TIMEOUT_S);
         RaftClientReply reply;
         do {
-            reply = submit(call).get(PATIENCE_S, TimeUnit.SECONDS);
+            reply = submit(call).get(AWAIT_TIMEOUT_S, TimeUnit.SECONDS);
         } while (!reply.isSuccess() && System.nanoTime() < deadline);
         return reply;
     }

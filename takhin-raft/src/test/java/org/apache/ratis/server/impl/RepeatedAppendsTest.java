@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RepeatedAppendsTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 2));
-    private static final int PATIENCE_S = 20;
+    private static final int AWAIT_TIMEOUT_S = 20;
     private static final int WRONG_ANSWER_MS = 300;
     private static final int STEPS = 2_000;
 
@@ -177,13 +177,13 @@ class RepeatedAppendsTest {
                                 awaitOpened(disk);
                             });
                 }));
-        assertTrue(hangs.await(PATIENCE_S, TimeUnit.SECONDS));
+        assertTrue(hangs.await(AWAIT_TIMEOUT_S, TimeUnit.SECONDS));
         return disk;
     }
 
     private static void awaitOpened(CountDownLatch latch) {
         try {
-            assertTrue(latch.await(PATIENCE_S, TimeUnit.SECONDS));
+            assertTrue(latch.await(AWAIT_TIMEOUT_S, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -239,6 +239,6 @@ class RepeatedAppendsTest {
     }
 
     private static <T> T await(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE_S, TimeUnit.SECONDS);
+        return future.get(AWAIT_TIMEOUT_S, TimeUnit.SECONDS);
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class VotesTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 2));
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long AWAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     @TempDir
     private Path directory;
@@ -55,7 +55,7 @@ class VotesTest {
     private static void await(String what, BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - start < PATIENCE_NANOS, () -> "timed out waiting until " + what);
+            assertTrue(System.nanoTime() - start < AWAIT_TIMEOUT_NANOS, () -> "timed out waiting until " + what);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }

@@ -110,7 +110,7 @@ final class LogFiles {
         }
     }
 
-    /** Continues after index {@code last}: a checkpoint covers all entries up to it. */
+    /** Continues after index {@code last}: a snapshot covers all entries up to it. */
     void skipTo(long last) {
         lastIndex = Math.max(lastIndex, last);
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A follower that receives entries again, because the leader did not get its answer, must confirm them only once
  *       they are synced (Raft §5.3). Ratis 3.3.0 confirms entries that are still being written, or whose write failed.
- *   <li>An entry appended while a checkpoint is installed always has a file.
+ *   <li>An entry appended while a snapshot is installed always has a file.
  *   <li>Entries contain their data; Ratis can also leave it to the state machine.
  * </ul>
  *
@@ -55,7 +55,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
     private volatile boolean voteUnwritten;
 
     private SegmentedRaftLog(Builder options) {
-        super(options.member(), options.checkpointIndex, options.properties());
+        super(options.member(), options.snapshotIndex, options.properties());
         this.server = options.server;
         this.stateMachine = Objects.requireNonNull(options.stateMachine);
         this.truncated = options.truncated;
@@ -80,20 +80,20 @@ public final class SegmentedRaftLog extends RaftLogBase {
     }
 
     @Override
-    protected void openImpl(long checkpointed, @Nullable Consumer<LogEntryProto> listener) throws IOException {
+    protected void openImpl(long snapshotted, @Nullable Consumer<LogEntryProto> listener) throws IOException {
         try (var _ = writeLock()) {
             for (var path : LogSegmentPath.getLogSegmentPaths(storage)) {
                 cache.loadSegment(path, false, listener);
             }
-            if (!cache.isEmpty() && cache.getEndIndex() < checkpointed) {
-                // The checkpoint was written before the log. New entries would leave a gap.
-                var _ = purgeTo(checkpointed);
+            if (!cache.isEmpty() && cache.getEndIndex() < snapshotted) {
+                // The snapshot was written before the log. New entries would leave a gap.
+                var _ = purgeTo(snapshotted);
             }
         }
         var open = cache.getOpenSegment();
         writer.start(
-                Math.max(cache.getEndIndex(), checkpointed),
-                Math.min(cache.getLastIndexInClosedSegments(), checkpointed),
+                Math.max(cache.getEndIndex(), snapshotted),
+                Math.min(cache.getLastIndexInClosedSegments(), snapshotted),
                 open == null ? null : open.getFile());
     }
 
@@ -244,7 +244,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
         return purgeImpl(index).whenComplete((purged, _) -> updatePurgeIndex(purged));
     }
 
-    /** Continues after an installed checkpoint, in a new file if the open one has no later entries. */
+    /** Continues after an installed snapshot, in a new file if the open one has no later entries. */
     @Override
     public CompletableFuture<Long> onSnapshotInstalled(long last) {
         try (var _ = writeLock()) {
@@ -324,7 +324,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
         private @Nullable RaftProperties properties;
         private Consumer<LogEntryProto> truncated = _ -> {};
         private Runnable synced = () -> {};
-        private LongSupplier checkpointIndex = () -> INVALID_LOG_INDEX;
+        private LongSupplier snapshotIndex = () -> INVALID_LOG_INDEX;
 
         private Builder() {}
 
@@ -377,9 +377,9 @@ public final class SegmentedRaftLog extends RaftLogBase {
             return this;
         }
 
-        /** The index of the newest checkpoint. */
+        /** The index of the newest snapshot. */
         public Builder setSnapshotIndexSupplier(LongSupplier value) {
-            checkpointIndex = value;
+            snapshotIndex = value;
             return this;
         }
 

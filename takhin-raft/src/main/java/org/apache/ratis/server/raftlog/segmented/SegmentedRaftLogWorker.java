@@ -142,7 +142,7 @@ final class SegmentedRaftLogWorker {
         return queued(new FileTask(segments.maxEndIndex(), () -> files.purge(segments)));
     }
 
-    /** Continues after index {@code last}: an installed checkpoint covers all entries up to it. */
+    /** Continues after index {@code last}: an installed snapshot covers all entries up to it. */
     void skipTo(long last) {
         queue.add(new FileTask(last, () -> {
             files.skipTo(last);

@@ -29,7 +29,7 @@ public final class SpareSegments {
     public static final String DIRECTORY = "spare";
 
     /**
-     * About as many as one checkpoint purges under full load. With them the log needs no more space than just before a
+     * About as many as one snapshot purges under full load. With them the log needs no more space than just before a
      * purge.
      */
     static final int KEPT_MAX = 16;

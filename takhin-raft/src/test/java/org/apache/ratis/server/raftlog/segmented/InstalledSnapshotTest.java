@@ -18,14 +18,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log of a follower that installs a checkpoint while its leader sends further entries. */
+/** The log of a follower that installs a snapshot while its leader sends further entries. */
 class InstalledSnapshotTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 2));
     private static final ByteString CLIENT = ClientId.randomId().toByteString();
     private static final int SNAPSHOTS = 1000;
     private static final int ON_THE_WAY = 1000;
-    private static final int PATIENCE_S = 20;
+    private static final int AWAIT_TIMEOUT_S = 20;
 
     @TempDir
     private Path directory;
@@ -40,7 +40,7 @@ class InstalledSnapshotTest {
             var log = division.getRaftLog();
             await(log.append(List.of(entry(0))).getLast());
 
-            // When: installed checkpoints end at the last entry while further ones are appended
+            // When: installed snapshots end at the last entry while further ones are appended
             var installed = CompletableFuture.runAsync(() -> {
                 for (int snapshot = 0; snapshot < SNAPSHOTS; snapshot++) {
                     await(log.onSnapshotInstalled(log.getNextIndex() - 1));
@@ -67,6 +67,6 @@ class InstalledSnapshotTest {
     }
 
     private static <T> T await(CompletableFuture<T> future) {
-        return future.orTimeout(PATIENCE_S, TimeUnit.SECONDS).join();
+        return future.orTimeout(AWAIT_TIMEOUT_S, TimeUnit.SECONDS).join();
     }
 }

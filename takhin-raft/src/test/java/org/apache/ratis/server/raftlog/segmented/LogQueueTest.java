@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LogQueueTest {
 
-    private static final int PATIENCE_S = 20;
+    private static final int AWAIT_TIMEOUT_S = 20;
     private static final long WAIT_NANOS = 10_000_000;
 
     private final CountDownLatch written = new CountDownLatch(2);
@@ -30,7 +30,7 @@ class LogQueueTest {
         queue.add(new Nothing());
 
         // Then
-        assertTrue(written.await(PATIENCE_S, TimeUnit.SECONDS));
+        assertTrue(written.await(AWAIT_TIMEOUT_S, TimeUnit.SECONDS));
     }
 
     /** Queues a task and then blocks on something else, which consumes an unpark as every contended lock does. */

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests Ratis's log with the replaced writer. */
 class SegmentedRaftLogWorkerTest {
 
-    private static final int PATIENCE_S = 20;
+    private static final int AWAIT_TIMEOUT_S = 20;
 
     @TempDir
     private Path directory;
@@ -233,6 +233,6 @@ class SegmentedRaftLogWorkerTest {
     }
 
     private static <T> T await(CompletableFuture<T> future) {
-        return future.orTimeout(PATIENCE_S, TimeUnit.SECONDS).join();
+        return future.orTimeout(AWAIT_TIMEOUT_S, TimeUnit.SECONDS).join();
     }
 }

@@ -1,0 +1,152 @@
+package io.takhin.cli.record.consume;
+
+import io.takhin.common.Pause;
+import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.client.ConsumeStream;
+import io.takhin.common.admin.stream.ConsumeMessage.Range;
+import io.takhin.common.admin.stream.ConsumeRequest;
+import io.takhin.common.admin.stream.Frame;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * A stream of records that survives its node: after a lost connection or a failed disk it continues at the next offset
+ * of each partition, at any node. Used by one thread.
+ */
+final class ResumableStream implements AutoCloseable {
+
+    /** How long to look for a node, as for an acknowledgement of produce. */
+    private static final Duration LOST_MAX = Duration.ofMinutes(2);
+
+    private static final long BACKOFF_FIRST_MS = 50;
+    private static final long BACKOFF_MAX_MS = 1000;
+
+    private final AdminClient client;
+    private final ConsumeRequest request;
+    private final LongSupplier leftNs;
+    private final Consumer<String> notes;
+    private final List<Range> ranges;
+    private final long[] next;
+    private ConsumeStream stream;
+    private long openedNs = System.nanoTime();
+
+    /** Until when to look for a node. Extended once a stream has lasted {@link #BACKOFF_MAX_MS}. */
+    private long endNs = openedNs + LOST_MAX.toNanos();
+
+    private long backoffMs = BACKOFF_FIRST_MS;
+
+    /**
+     * Opens the stream.
+     *
+     * @param leftNs the remaining time of the command in ns
+     * @param notes receives a line for each lost connection
+     */
+    ResumableStream(
+            AdminClient client,
+            ConsumeRequest request,
+            Duration openTimeout,
+            LongSupplier leftNs,
+            Consumer<String> notes) {
+        this.leftNs = leftNs;
+        this.client = client;
+        this.request = request;
+        this.notes = notes;
+        this.stream = client.consume(request, openTimeout);
+        this.ranges = stream.opened().ranges();
+        this.next = ranges.stream().mapToLong(Range::start).toArray();
+    }
+
+    /** The partitions with their pinned offsets. */
+    List<Range> ranges() {
+        return ranges;
+    }
+
+    /** Notes that a record was read, so that the stream never returns it again. */
+    void read(int range, long offset) {
+        next[range] = Math.max(next[range], offset + 1);
+    }
+
+    /** As {@link ConsumeStream#next}; fails with an error that can be retried only after two minutes. */
+    Optional<Frame.Batches> next(Duration timeout) throws InterruptedException {
+        try {
+            return stream.next(timeout);
+        } catch (TakhinException e) {
+            if (Thread.currentThread().isInterrupted() || !isLost(e)) {
+                throw e;
+            }
+            notes.accept(e.error().message() + "; continuing at the next offset");
+            stream.close();
+            stream = reopened(e);
+            throw TakhinException.of(ErrorCode.DEADLINE, "connected again");
+        }
+    }
+
+    private static boolean isLost(TakhinException e) {
+        return switch (e.error().code()) {
+            case UNREACHABLE, NO_LEADER, OVERLOADED -> true;
+            case INTERNAL, STORAGE -> e.error().retryable();
+            case DEADLINE,
+                    USAGE,
+                    NOT_FOUND,
+                    CONFLICT,
+                    REFUSED,
+                    UNAUTHENTICATED,
+                    UNAUTHORIZED,
+                    CONDITION_FALSE,
+                    PARTIAL,
+                    BAD_DATA -> false;
+        };
+    }
+
+    private ConsumeStream reopened(TakhinException lost) throws InterruptedException {
+        var continued = request.at(IntStream.range(0, next.length)
+                .mapToObj(i -> new Range(
+                        ranges.get(i).topic(),
+                        ranges.get(i).partition(),
+                        next[i],
+                        ranges.get(i).end()))
+                .toList());
+        long lostNs = System.nanoTime();
+        if (lostNs - openedNs > TimeUnit.MILLISECONDS.toNanos(BACKOFF_MAX_MS)) {
+            endNs = lostNs + LOST_MAX.toNanos();
+            backoffMs = BACKOFF_FIRST_MS;
+        } else if (lostNs - endNs >= 0) {
+            throw lost;
+        }
+        while (true) {
+            Pause.of(Duration.ofMillis(backoffMs));
+            backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS);
+            try {
+                long timeoutNs = Math.min(endNs - System.nanoTime(), leftNs.getAsLong());
+                var opened = client.consume(continued, Duration.ofNanos(Math.max(1, timeoutNs)));
+                openedNs = System.nanoTime();
+                return opened;
+            } catch (TakhinException e) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                if (e.error().code() == ErrorCode.USAGE) {
+                    throw lost; // the node is of an older release, which can't continue a stream
+                }
+                if (!isLost(e) || (System.nanoTime() - endNs >= 0 && leftNs.getAsLong() > 0)) {
+                    throw e;
+                }
+                if (leftNs.getAsLong() <= 0) {
+                    throw TakhinException.of(ErrorCode.DEADLINE, "the command's time is over");
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}

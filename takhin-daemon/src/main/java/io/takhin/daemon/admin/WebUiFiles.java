@@ -1,0 +1,56 @@
+package io.takhin.daemon.admin;
+
+import io.takhin.daemon.admin.http.HttpExchange;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The files of the page for browsers, from the program itself. */
+final class WebUiFiles {
+
+    private static final String PREFIX = "/page/";
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*\\.(html|js|css|svg)");
+
+    private static final Map<String, String> TYPES = Map.of(
+            "html", "text/html; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "svg", "image/svg+xml");
+
+    /** Only the page's own files run, it talks to this node only, and no other page can show it in a frame. */
+    private static final Map<String, String> HEADERS = Map.of(
+            "Content-Security-Policy",
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:;"
+                    + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+            "Referrer-Policy",
+            "no-referrer");
+
+    private WebUiFiles() {}
+
+    /** Whether a request is for the page. Its files have no content that needs a permission. */
+    static boolean serves(HttpExchange exchange) {
+        return exchange.method().equals("GET")
+                && (exchange.path().equals("/") || exchange.path().startsWith(PREFIX));
+    }
+
+    /** Sends a file; returns false if there is none. */
+    static boolean serve(HttpExchange exchange) throws IOException {
+        var name = exchange.path().equals("/") ? "index.html" : exchange.path().substring(PREFIX.length());
+        var content = read(name);
+        if (content.isPresent()) {
+            var type = TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "");
+            exchange.respond(200, type, HEADERS, content.get());
+        }
+        return content.isPresent();
+    }
+
+    private static Optional<byte[]> read(String name) throws IOException {
+        if (!NAME.matcher(name).matches()) {
+            return Optional.empty();
+        }
+        try (var file = WebUiFiles.class.getResourceAsStream("page/" + name)) {
+            return file == null ? Optional.empty() : Optional.of(file.readAllBytes());
+        }
+    }
+}

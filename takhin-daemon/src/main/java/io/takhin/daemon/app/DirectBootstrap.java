@@ -1,0 +1,107 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.config.Configuration;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.direct.DirectBackend;
+import io.takhin.daemon.direct.DirectPorts;
+import io.takhin.daemon.direct.DirectSettings;
+import io.takhin.daemon.direct.FileCommandLog;
+import io.takhin.daemon.direct.FlushPolicy;
+import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.file.ProcessLimits;
+import io.takhin.daemon.memory.MemoryBudget;
+import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.memory.ProducerLimit;
+import io.takhin.daemon.metadata.ChronicleMetadataStore;
+import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.storage.KafkaLogStore;
+import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.function.Supplier;
+
+/** Creates the backend of a single node without consensus from the configuration. */
+record DirectBootstrap(
+        Configuration configuration,
+        KafkaTopicConfigRules rules,
+        NodeFaults faults,
+        MemoryBudget memory,
+        Supplier<ClusterView.Node> self) {
+
+    /**
+     * Opens the content of a data directory.
+     *
+     * @throws IOException if metadata or a log can't be opened; the message names it and the next step
+     */
+    Backend open(Path data, LogStore.Progress progress) throws IOException {
+        refuseNodeOfCluster(data);
+        var meta = data.resolve("meta");
+        var commands = FileCommandLog.open(commands(data));
+        var store = ChronicleMetadataStore.open(meta);
+        var logs = new KafkaLogStore(
+                LogOptions.of(configuration, data.resolve("logs"), memory),
+                rules,
+                new ProducerLimit(memory.limit(MemoryShare.PRODUCER_STATE)));
+        var ports = new DirectPorts(
+                logs,
+                rules,
+                store,
+                commands,
+                FreeSpace.of(data),
+                faults,
+                Clock.systemUTC(),
+                ProcessLimits.read().partitions(Runtime.getRuntime().maxMemory()));
+        faults.watchLogs(logs);
+        return DirectBackend.open(settings(), ports, progress);
+    }
+
+    /** Whether a data directory has the metadata of a node without consensus. */
+    static boolean hasMetadata(Path data) {
+        return Files.exists(commands(data));
+    }
+
+    /** The command log of a node without consensus. */
+    static Path commands(Path data) {
+        return data.resolve("meta").resolve("commands");
+    }
+
+    /** Records written without consensus would make this node's data differ from that of the other nodes. */
+    private static void refuseNodeOfCluster(Path data) throws IOException {
+        var identity = NodeIdentity.of(data);
+        if (identity.isPresent()) {
+            throw TakhinException.of(
+                            ErrorCode.CONFLICT,
+                            data + " belongs to " + identity.get().describe())
+                    .withHint("start it with --raft HOST:PORT, or choose another directory with --data-dir");
+        }
+    }
+
+    private DirectSettings settings() {
+        var storage = configuration.storage();
+        var limits = configuration.limits();
+        var usual = DirectSettings.of(self);
+        return new DirectSettings(
+                self,
+                configuration.node().clusterId(),
+                configuration.topics().partitions(),
+                switch (storage.flush()) {
+                    case ALWAYS -> new FlushPolicy.Always();
+                    case INTERVAL -> new FlushPolicy.Interval(storage.flushInterval());
+                },
+                storage.freeSpaceReserve().bytes(),
+                usual.appendWorkers(),
+                usual.readWorkers(),
+                new DirectSettings.Queues(
+                        usual.queues().changesMax(),
+                        limits.appendQueueLength(),
+                        limits.appendQueueBytes().bytes(),
+                        limits.readQueueLength()),
+                usual.checkpointCommands());
+    }
+}

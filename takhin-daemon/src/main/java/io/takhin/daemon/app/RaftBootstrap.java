@@ -1,0 +1,193 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.config.Configuration;
+import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.BackendStart;
+import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.membership.FirstVoterAdmission;
+import io.takhin.daemon.cluster.membership.JoinListener;
+import io.takhin.daemon.cluster.membership.NodeStatus;
+import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.file.ProcessLimits;
+import io.takhin.daemon.memory.MemoryBudget;
+import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.metadata.ChronicleMetadataStore;
+import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.RetentionLimit;
+import io.takhin.daemon.security.NodeCertificates;
+import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
+import io.takhin.raft.peer.PeerPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the backend of a cluster node from the configuration. Until then it owns the port for other nodes, which
+ * {@link #close} closes.
+ */
+final class RaftBootstrap implements AutoCloseable {
+
+    private final Configuration configuration;
+    private final RaftNodeConfig settings;
+    private final KafkaTopicConfigRules rules;
+    private final NodeFaults faults;
+    private final MemoryBudget memory;
+    private final Supplier<ClusterView.Node> self;
+    private final Supplier<NodeCondition> condition;
+    private final RetentionLimit retention;
+    private final String version;
+    private final NodeCertificates certificates;
+    private @Nullable ClusterKey key;
+    private @Nullable PeerPort port;
+
+    RaftBootstrap(
+            Configuration configuration,
+            KafkaTopicConfigRules rules,
+            NodeFaults faults,
+            MemoryBudget memory,
+            Supplier<ClusterView.Node> self,
+            Supplier<NodeCondition> condition,
+            RetentionLimit retention,
+            String version,
+            NodeCertificates certificates) {
+        this.configuration = configuration;
+        this.settings = new RaftNodeConfig(configuration);
+        this.rules = rules;
+        this.faults = faults;
+        this.memory = memory;
+        this.self = self;
+        this.condition = condition;
+        this.retention = retention;
+        this.version = version;
+        this.certificates = certificates;
+    }
+
+    /**
+     * Opens the content of a data directory and joins the cluster, which may not have a leader for some time.
+     *
+     * @throws IOException if metadata or a log can't be opened; the message names it and the next step
+     * @throws TakhinException if the configuration is invalid, or the directory belongs to another node or cluster
+     */
+    Backend open(Path data, LogStore.Progress progress) throws IOException {
+        RemovedMark.refuse(data);
+        var options = options(data);
+        var store = ChronicleMetadataStore.open(data.resolve("meta"));
+        var logs = new KafkaReplicaStore(LogOptions.of(configuration, data.resolve("logs"), memory), rules);
+        var space = new FreeSpaceGuard(
+                FreeSpace.of(data), configuration.storage().freeSpaceReserve().bytes());
+        var capacity = ProcessLimits.read().partitions(Runtime.getRuntime().maxMemory());
+        var ports = new RaftPorts(
+                store,
+                logs,
+                rules,
+                faults,
+                Clock.systemUTC(),
+                self,
+                condition,
+                space,
+                capacity,
+                memory.limit(MemoryShare.PRODUCER_STATE),
+                retention,
+                version);
+        faults.watchLogs(logs);
+        var given = port(options);
+        port = null;
+        return BackendStart.open(options, ports, given, progress);
+    }
+
+    @Override
+    public void close() {
+        if (port != null) {
+            port.close();
+        }
+    }
+
+    /** The port for peers, which is bound from the node's first wait until its end. */
+    private PeerPort port(RaftOptions options) {
+        if (port == null) {
+            port = new PeerPort(options.listenAddress());
+        }
+        return port;
+    }
+
+    /**
+     * Whether a node must wait before it can vote: its directory is new, and it is not the only initial voter of a new
+     * cluster.
+     */
+    boolean mustWait(Path data) throws IOException {
+        RemovedMark.refuse(data);
+        var identity = NodeIdentity.of(data);
+        return identity.map(known -> known.stage() == NodeIdentity.Stage.ASKING)
+                .orElseGet(() -> !Set.of(configuration.node().id())
+                        .equals(settings.voters().keySet()));
+    }
+
+    /** Obtains the node's first certificate, if configured. Must be called before all other methods. */
+    void enrol(Path data) throws IOException {
+        key = new CertificateEnrollment(configuration, certificates).prepare(data, settings.waitsAt());
+    }
+
+    /** The key of a new cluster; null for others. */
+    @Nullable
+    ClusterKey clusterKey() {
+        return key;
+    }
+
+    /**
+     * Waits until the node belongs to a cluster, or until {@code closed} completes; false in that case.
+     * {@code waitsFor} receives messages for users about the current wait.
+     */
+    boolean await(Path data, CompletableFuture<?> closed, Consumer<String> waitsFor) throws IOException {
+        var options = options(data);
+        var verdict = options.initialVoters().isEmpty()
+                ? FirstVoterAdmission.Verdict.REFUSED
+                : FirstVoterAdmission.await(options, port(options), closed, waitsFor);
+        return switch (verdict) {
+            case GRANTED -> true;
+            case CLOSED -> false;
+            case REFUSED -> awaitJoin(options, closed);
+        };
+    }
+
+    /** Waits until a member adds the node: at its request if it has the cluster's key, else at an operator's. */
+    private boolean awaitJoin(RaftOptions options, CompletableFuture<?> closed) throws IOException {
+        var ended = new CountDownLatch(1);
+        if (key != null) {
+            requestJoin(key, options.raft(), ended);
+        }
+        try {
+            return JoinListener.await(options, port(options), this::joiningStatus, closed);
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private void requestJoin(ClusterKey shared, String raft, CountDownLatch ended) {
+        var enrollment = new CertificateEnrollment(configuration, certificates);
+        Thread.ofVirtual()
+                .name("takhin-join")
+                .start(() -> enrollment.joinWithKey(shared, settings.voters().values(), raft, ended));
+    }
+
+    private NodeStatus joiningStatus() {
+        return NodeStatus.joining(self.get(), version, condition.get());
+    }
+
+    private RaftOptions options(Path data) throws IOException {
+        return settings.options(data, key, certificates);
+    }
+}

@@ -1,0 +1,33 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.port.log.ReadRequest;
+
+/** A request to a partition from a node without a replica of it. */
+public sealed interface PartitionQuery {
+
+    /** Reads complete batches, see {@link ReadRequest}. */
+    record Read(long offset, int bytesMax, boolean atLeastOneBatch, boolean committedOnly) implements PartitionQuery {
+        /** The question for a request. */
+        public static Read of(ReadRequest request) {
+            return new Read(
+                    request.offset(),
+                    request.bytesMax(),
+                    request.atLeastOneBatch(),
+                    request.isolation() == Isolation.READ_COMMITTED);
+        }
+    }
+
+    /** Looks up an offset. */
+    record OffsetAt(OffsetQuery query) implements PartitionQuery {}
+
+    /** Requests the producers. */
+    record Producers() implements PartitionQuery {}
+
+    /** Deletes the records before an offset. */
+    record Trim(long beforeOffset, boolean dryRun, long timeoutMs) implements PartitionQuery {}
+
+    /** Requests the offsets and the size. */
+    record Status() implements PartitionQuery {}
+}

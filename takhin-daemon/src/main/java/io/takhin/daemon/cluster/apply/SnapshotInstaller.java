@@ -1,0 +1,131 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.raft.apply.RaftGroupMachine;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a data group that is behind the leader's Raft log to a snapshot of the leader, by copying the missing records
+ * (Raft §7). An installation that fails can be resumed or abandoned. No entries are applied meanwhile.
+ */
+final class SnapshotInstaller {
+
+    private final Supplier<DataGroupImage> newest;
+    private final Consumer<DataGroupImage> publish;
+    private final Replicas replicas;
+    private final Signals signals;
+    /** The state before an installation that has not finished, null otherwise. */
+    private @Nullable DataGroupImage beforeInstall;
+
+    /** For the group whose image {@code newest} reads and {@code publish} replaces. */
+    SnapshotInstaller(
+            Supplier<DataGroupImage> newest, Consumer<DataGroupImage> publish, Replicas replicas, Signals signals) {
+        this.newest = newest;
+        this.publish = publish;
+        this.replicas = replicas;
+        this.signals = signals;
+    }
+
+    /** Makes the logs and the image those of {@code target}, which the leader captured {@code ageMs} ago. */
+    void install(DataGroupImage target, RaftGroupMachine.Source leader, long ageMs) throws IOException {
+        var known = newest.get();
+        boolean resumed = beforeInstall != null;
+        if (!resumed) {
+            beforeInstall = known;
+        }
+        replace(target);
+        replicas.take(
+                target.group(),
+                target.partitions().filter(id -> !target.partition(id).released()));
+        var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
+        // An earlier run may have left records of a partition that is new here; they were not recovered.
+        own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
+        // Release 0.1 would take an incomplete copy for a complete one.
+        if (!resumed && target.featureLevel() > FeatureLevel.FIRST) {
+            own.stream()
+                    .filter(known::has)
+                    .forEach(id -> replicas.run(id, log -> refuseOutdated(log, target.partition(id), ageMs)));
+        }
+        for (var id : own) {
+            copy(id, target, leader);
+        }
+        publish.accept(target);
+        beforeInstall = null;
+        target.partitions().forEach(signals::fire);
+    }
+
+    /**
+     * Takes a compacted partition offline if the records that it lacks may have included tombstones that are gone
+     * everywhere. {@link ReplicaRecovery} then copies all its records.
+     */
+    private static void refuseOutdated(ReplicaLog log, PartitionState target, long ageMs) throws IOException {
+        // Half of the time is left for the copy and for differences between clocks.
+        if (log.endOffset() < target.endOffset() && log.mayHaveGaps() && ageMs > log.deleteRetentionMs() / 2) {
+            throw new IOException("its records are copied again, because this node was away for so long that it may"
+                    + " have missed deletions");
+        }
+    }
+
+    /** Drops topics that are not in another image, and opens those that are. */
+    private void replace(DataGroupImage target) {
+        for (var placed : List.copyOf(newest.get().topics())) {
+            if (target.topic(placed.topic().id()).isEmpty()) {
+                var topic = placed.topic();
+                publish.accept(newest.get().without(topic.id()));
+                replicas.drop(target.group(), topic);
+                newest.get().partitionsOf(topic).forEach(signals::fire);
+            }
+        }
+        for (var placed : target.topics()) {
+            replicas.place(
+                    target.group(),
+                    placed.topic(),
+                    target.partitionsOf(placed.topic()).toList());
+            publish.accept(newest.get().with(placed.topic(), placed.metadataIndex()));
+        }
+    }
+
+    private void copy(PartitionId id, DataGroupImage target, RaftGroupMachine.Source leader) throws IOException {
+        if (replicas.isOffline(id)) {
+            return;
+        }
+        try {
+            new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
+        } catch (CatchUp.UnreachableException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            replicas.offline().fail(id, e);
+        }
+    }
+
+    /** Returns to the state before an installation that has not finished, if there is one. */
+    void abandon() {
+        var before = beforeInstall;
+        if (before == null) {
+            return;
+        }
+        replace(before);
+        publish.accept(before);
+        // Entries up to the copied offsets will be applied again, each with the end offset it had on the other
+        // nodes.
+        before.partitions()
+                .filter(id -> replicas.owns(before, id))
+                .forEach(id -> replicas.run(id, log -> {
+                    long end = before.partition(id).endOffset();
+                    if (log.endOffset() < end) {
+                        // The installation had dropped the topic, and its log is deleted.
+                        throw new IOException("its records from offset " + log.endOffset() + " are missing");
+                    }
+                    log.revertTo(end);
+                }));
+        beforeInstall = null;
+    }
+}

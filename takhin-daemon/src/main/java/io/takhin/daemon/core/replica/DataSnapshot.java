@@ -1,0 +1,136 @@
+package io.takhin.daemon.core.replica;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.metadata.TopicState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a data group's snapshot. The records are in the partition logs.
+ *
+ * @param group the number of the data group
+ * @param featureLevel the feature level that it needs, null for the first one
+ */
+public record DataSnapshot(
+        int group, List<Topic> topics, @Nullable Integer featureLevel) {
+
+    /** Copies the list. */
+    public DataSnapshot {
+        topics = List.copyOf(topics);
+    }
+
+    /**
+     * A topic.
+     *
+     * @param topic the topic as placed in this group
+     * @param metadataIndex the log index of the metadata that the group has it from
+     * @param partitions this group's partitions of it
+     */
+    public record Topic(TopicState topic, long metadataIndex, List<Partition> partitions) {}
+
+    /**
+     * A partition.
+     *
+     * @param endOffset the offset after the last record
+     * @param producers its producers by id, as text
+     * @param incomplete true if this node's log lacks records before the end offset, null otherwise
+     * @param released true if it moves to another data group, null otherwise
+     */
+    public record Partition(
+            int partition,
+            long startOffset,
+            long endOffset,
+            Map<String, ProducerState> producers,
+            @Nullable Boolean incomplete,
+            @Nullable Boolean released) {
+
+        /** The state according to the data group's log. */
+        PartitionState state() {
+            var byId = new HashMap<Long, ProducerState>();
+            producers.forEach((id, state) -> byId.put(Long.parseLong(id), state));
+            return new PartitionState(startOffset, endOffset, Producers.of(byId), Boolean.TRUE.equals(released));
+        }
+    }
+
+    /** The snapshot of an image; {@code incomplete} are the partitions whose logs on this node lack records. */
+    public static DataSnapshot of(DataGroupImage image, Set<PartitionId> incomplete) {
+        var topics = new ArrayList<Topic>();
+        for (var placed : image.topics()) {
+            var partitions = image.partitionsOf(placed.topic())
+                    .map(id -> partition(id, image.partition(id), incomplete.contains(id)))
+                    .toList();
+            topics.add(new Topic(placed.topic(), placed.metadataIndex(), partitions));
+        }
+        return new DataSnapshot(image.group(), topics, LevelMark.of(image.featureLevel()));
+    }
+
+    /** Some partitions of an image, by topic. */
+    public static List<Topic> partitions(DataGroupImage image, Collection<PartitionId> ids) {
+        return ids.stream()
+                .filter(image::has)
+                .collect(Collectors.groupingBy(PartitionId::topicId, LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(some -> {
+                    var placed = image.topic(some.getKey()).orElseThrow();
+                    return new Topic(
+                            placed.topic(),
+                            placed.metadataIndex(),
+                            some.getValue().stream()
+                                    .map(id -> partition(id, image.partition(id), false))
+                                    .toList());
+                })
+                .toList();
+    }
+
+    private static Partition partition(PartitionId id, PartitionState state, boolean incomplete) {
+        var byId = new TreeMap<String, ProducerState>();
+        state.producers().byId().forEach((producer, known) -> byId.put(Long.toString(producer), known));
+        return new Partition(
+                id.partition(),
+                state.startOffset(),
+                state.endOffset(),
+                byId,
+                incomplete ? true : null,
+                state.released() ? true : null);
+    }
+
+    /** The image in this snapshot. */
+    public DataGroupImage image() {
+        var image = DataGroupImage.empty(group).at(LevelMark.of(featureLevel));
+        for (var topic : topics) {
+            image = image.with(topic.topic, topic.metadataIndex);
+            for (var partition : topic.partitions) {
+                image = image.with(topic.topic.partition(partition.partition), partition.state());
+            }
+        }
+        return image;
+    }
+
+    /** The partitions whose logs lack records on the node that wrote the snapshot. */
+    public Set<PartitionId> incomplete() {
+        return incomplete((topic, partition) -> topic.partition(partition)).collect(Collectors.toSet());
+    }
+
+    /** The same, as {@code TOPIC-PARTITION}. */
+    public List<String> incompleteNames() {
+        return incomplete((topic, partition) -> topic.name() + "-" + partition).toList();
+    }
+
+    private <T> Stream<T> incomplete(BiFunction<TopicState, Integer, T> form) {
+        return topics.stream()
+                .flatMap(topic -> topic.partitions.stream()
+                        .filter(partition -> Boolean.TRUE.equals(partition.incomplete))
+                        .map(partition -> form.apply(topic.topic, partition.partition)));
+    }
+}

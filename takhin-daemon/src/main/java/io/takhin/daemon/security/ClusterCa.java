@@ -1,0 +1,113 @@
+package io.takhin.daemon.security;
+
+import io.takhin.daemon.core.security.Authority;
+import io.takhin.daemon.port.security.CertificateIssuing;
+import io.takhin.daemon.tls.NodeName;
+import io.takhin.daemon.tls.Pem;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The certificate authority of a cluster. */
+public record ClusterCa(NodeCertificates certificates) implements CertificateIssuing {
+
+    /** Longer than the life of a cluster, because replacing an authority means replacing all certificates. */
+    private static final Duration VALIDITY = Duration.ofDays(20 * 365);
+
+    /** Creates an authority with a new key. */
+    public static Authority create(String clusterId, Instant now) {
+        var keys = newKeys();
+        var certificate = CertificateIssuer.authority(
+                "takhin cluster " + clusterId, keys.getPublic(), keys.getPrivate(), now, VALIDITY);
+        return new Authority(
+                Pem.of(certificate), Pem.block("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    }
+
+    /** Issues a certificate. Returns it in PEM, followed by the authority's. */
+    static String issue(
+            Authority authority,
+            NodeName node,
+            Collection<String> hosts,
+            PublicKey key,
+            Instant now,
+            Duration validity) {
+        var issuer = Pem.certificates(authority.certificate()).getFirst();
+        var signer = Pem.key(authority.key());
+        return Pem.of(CertificateIssuer.node(issuer, signer, node, hosts, key, now, validity)) + Pem.of(issuer);
+    }
+
+    /** Generates a key pair. */
+    public static KeyPair newKeys() {
+        try {
+            var generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has EC keys", e);
+        }
+    }
+
+    @Override
+    public String joinSecret(Authority authority, int nodeId) {
+        try {
+            var mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(Pem.key(authority.key()).getEncoded(), mac.getAlgorithm()));
+            var proof = mac.doFinal(("takhin join " + nodeId).getBytes(StandardCharsets.US_ASCII));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(proof);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has HMAC with SHA-256", e);
+        }
+    }
+
+    @Override
+    public Authority create(String clusterId) {
+        return create(clusterId, Instant.now());
+    }
+
+    @Override
+    public String hash(Authority authority) {
+        try {
+            var certificate = Pem.certificates(authority.certificate()).getFirst();
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    @Override
+    public String issue(Authority authority, String clusterId, int nodeId, byte[] publicKey) {
+        try {
+            var key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(publicKey));
+            // The node requests a certificate with its host names after it has joined.
+            return issue(
+                    authority, new NodeName(clusterId, nodeId), List.of(), key, Instant.now(), certificates.validity());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("not an EC key", e);
+        }
+    }
+
+    @Override
+    public Optional<Instant> expiresAt() {
+        return certificates.expiresAt();
+    }
+
+    @Override
+    public boolean isOwn() {
+        return certificates.isOwn();
+    }
+}

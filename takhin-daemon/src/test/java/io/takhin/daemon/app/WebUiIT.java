@@ -1,0 +1,323 @@
+package io.takhin.daemon.app;
+
+import static io.takhin.daemon.browser.Tab.quoted;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.group.ConsumerGroupLag;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.member.LeaderShow;
+import io.takhin.common.admin.member.MembersList;
+import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.json.RecordShape;
+import io.takhin.daemon.browser.Chromium;
+import io.takhin.daemon.browser.Tab;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The page in a real browser, served by the nodes of a cluster. */
+@EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
+@Tag("long")
+class WebUiIT {
+
+    private static final String GROUP =
+            URLEncoder.encode(WebUiSamples.GROUP, StandardCharsets.UTF_8).replace("+", "%20");
+
+    /** Generous, because several tests may share the processors. */
+    private static final int FIRST_PAINT_MS = 10_000;
+
+    private static final long BYTES_MAX = 200_000;
+    private static final double LAYOUT_SHIFT_MAX = 0.05;
+
+    @TempDir
+    private static Path directory;
+
+    @AutoClose
+    private static ClusterProcesses cluster;
+
+    @AutoClose
+    @SuppressWarnings("unused") // JUnit closes it.
+    private static WebUiSamples samples;
+
+    @AutoClose
+    private static Chromium browser;
+
+    /** A view and the kind of rows that it shows. */
+    record View(String path, String rows) {}
+
+    static List<View> views() {
+        return List.of(
+                new View("#/", "node"),
+                new View("#/topics", "topic"),
+                new View("#/topics/" + WebUiSamples.TOPIC, "record"),
+                new View("#/groups", "transaction"),
+                new View("#/groups/" + GROUP, "member"));
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new ClusterProcesses(directory, 3);
+        cluster.startVoters(1, 2, 3);
+        samples = new WebUiSamples(cluster.kafka(1));
+        browser = Chromium.start(directory.resolve("chromium"));
+    }
+
+    private static Tab open(int node, String path) {
+        var tab = browser.open();
+        tab.open("http://" + cluster.admin(node) + "/" + path);
+        return tab;
+    }
+
+    /** Waits until the page, which is at most seconds old, shows what a node says. */
+    private static void awaitEqual(Supplier<Stream<?>> said, Supplier<List<String>> shown) {
+        Supplier<List<String>> expected = () -> said.get().map(String::valueOf).toList();
+        try {
+            cluster.await("the page is current", () -> expected.get().equals(shown.get()));
+        } catch (AssertionError late) {
+            assertEquals(expected.get(), shown.get());
+            throw late;
+        }
+    }
+
+    private static String leads(LeaderShow.Reply leaders, String node) {
+        var groups = leaders.groups().stream()
+                .filter(group -> node.equals(group.leader()))
+                .map(LeaderShow.GroupLeader::group)
+                .collect(Collectors.joining(", "));
+        return groups.isEmpty() ? "nothing" : groups;
+    }
+
+    @Test
+    void showsNodesTopicsAndConsumerGroupsAsTheAdminRpcDoes() {
+        try (var tab = open(1, "#/")) {
+            awaitEqual(
+                    () -> {
+                        var leaders = cluster.call(1, AdminMethods.LEADER_SHOW, new LeaderShow.Request());
+                        return cluster.call(1, AdminMethods.MEMBERS_LIST, new MembersList.Request()).members().stream()
+                                .flatMap(node -> Stream.of(
+                                        node.id(), "up", RecordShape.enumName(node.role()), leads(leaders, node.id())));
+                    },
+                    () -> tab.texts("tr[data-test=node] > :nth-child(-n+4)"));
+
+            tab.evaluate("location.hash = '#/topics'");
+            awaitEqual(
+                    () -> cluster.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false)).topics().stream()
+                            .flatMap(topic -> Stream.of(topic.name(), topic.partitions(), topic.replicationFactor())),
+                    () -> tab.texts("tr[data-test=topic] > :nth-child(-n+3)"));
+
+            tab.evaluate("location.hash = '#/topics/orders'");
+            awaitEqual(
+                    () -> cluster
+                            .call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(WebUiSamples.TOPIC))
+                            .partitions()
+                            .stream()
+                            .flatMap(one -> Stream.of(
+                                    one.partition(),
+                                    one.leader(),
+                                    String.join(", ", one.replicas()),
+                                    String.join(", ", one.inSync()),
+                                    one.startOffset(),
+                                    one.endOffset())),
+                    () -> tab.texts("tr[data-test=partition] > :nth-child(-n+6)"));
+
+            tab.evaluate("location.hash = '#/groups'");
+            awaitEqual(
+                    () -> cluster.call(1, AdminMethods.GROUP_LIST, new ConsumerGroupList.Request()).groups().stream()
+                            .flatMap(group -> Stream.of(group.name(), group.state())),
+                    () -> tab.texts("tr[data-test=group] > :nth-child(-n+2)"));
+
+            tab.evaluate("location.hash = " + quoted("#/groups/" + GROUP));
+            awaitEqual(
+                    () -> cluster
+                            .call(
+                                    1,
+                                    AdminMethods.GROUP_LAG,
+                                    new ConsumerGroupLag.Request(WebUiSamples.GROUP, List.of()))
+                            .partitions()
+                            .stream()
+                            .flatMap(one -> Stream.of(
+                                    one.topic(),
+                                    one.partition(),
+                                    Objects.requireNonNullElse(one.committed(), "-"),
+                                    one.end(),
+                                    one.lag())),
+                    () -> tab.texts("tr[data-test=lag] > :nth-child(-n+5)"));
+            assertEquals(List.of(), tab.incidents());
+        }
+    }
+
+    @Test
+    void canBeUsedWithTheKeyboardAlone() {
+        try (var tab = open(2, "#/")) {
+            tab.await("document.querySelector('tr[data-test=node]')");
+
+            moveTo(tab, "nav a[href='#/topics']");
+            tab.press("Enter");
+            tab.await("document.activeElement.id === 'title' && document.querySelector('tr[data-test=topic]')");
+
+            moveTo(tab, "#topic-search");
+            tab.type("order");
+            tab.await("document.querySelectorAll('tr[data-test=topic]').length === 1");
+            moveTo(tab, "tr[data-test=topic] a");
+            tab.press("Enter");
+            tab.await("document.querySelector('li[data-test=record]')");
+
+            moveTo(tab, "#reader [name=from]");
+            tab.press("ArrowDown");
+            moveTo(tab, "#reader [name=partition]");
+            tab.type("0");
+            tab.press("Enter");
+            awaitEqual(
+                    () -> IntStream.range(0, WebUiSamples.RECORDS).mapToObj(i -> "order-" + i),
+                    () -> tab.texts("[data-test=record-key]"));
+
+            moveTo(tab, "li[data-test=record] summary");
+            tab.press("Enter");
+            tab.await("document.querySelector('[data-test=record-whole]').innerText.includes('\"order\": 0')");
+            assertEquals(List.of(), tab.incidents());
+        }
+    }
+
+    /** Presses the tab key until an element has the focus, which must be visible all the way. */
+    private static void moveTo(Tab tab, String selector) {
+        for (int i = 0; i < 50; i++) {
+            tab.press("Tab");
+            var focused = tab.evaluate("""
+                (() => {
+                  const { outlineStyle, outlineWidth } = getComputedStyle(document.activeElement);
+                  return [outlineStyle !== 'none' && outlineWidth !== '0px', document.activeElement.matches(%s),
+                    document.activeElement.outerHTML];
+                })()\
+                """.formatted(quoted(selector)));
+            assertTrue(focused.get(0).asBoolean(), "invisible focus: " + focused);
+            if (focused.get(1).asBoolean()) {
+                return;
+            }
+        }
+        throw new AssertionError("the tab key does not reach " + selector);
+    }
+
+    @Test
+    void saysWhatIsUnreachableSinceWhenWhileALeaderIsDown() throws Exception {
+        int leader = cluster.leader("metadata");
+        int other = leader % 3 + 1;
+        try (var its = open(leader, "#/");
+                var others = open(other, "#/")) {
+            // Given
+            var row = "document.querySelector('tr[data-test=node][data-key=\"" + leader + "\"]').innerText";
+            its.await(row);
+            others.await(row);
+
+            // When
+            cluster.kill(leader);
+            // Then
+            var since = ".match(/unreachable since \\d\\d:\\d\\d:\\d\\dZ/)";
+            its.await("document.querySelector('#state').innerText" + since);
+            its.await("document.querySelector('#state a[href=\"http://" + cluster.admin(other) + "/\"]')");
+            others.await(row + since);
+            others.await("document.querySelector('[data-test=reason]')");
+
+            // When
+            cluster.start(leader);
+            // Then
+            for (var tab : List.of(its, others)) {
+                tab.await("document.querySelector('#state').innerText === 'Healthy'");
+                tab.await(row + ".includes('up')");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("views")
+    void showsHtmlFromClientsAsText(View view) {
+        try (var tab = open(1, view.path())) {
+            // When
+            tab.await("document.querySelector('[data-test=" + view.rows() + "]')");
+            tab.evaluate("document.querySelectorAll('summary').forEach(summary => summary.click())");
+
+            // Then
+            var foreign = "document.querySelectorAll('img[src=x], script:not([src])').length";
+            assertEquals(0, tab.evaluate(foreign).asInt());
+            assertEquals(List.of(), tab.incidents());
+
+            // The check itself: the same text as HTML is noticed.
+            tab.evaluate("document.body.insertAdjacentHTML('beforeend', " + quoted(WebUiSamples.HTML) + ")");
+            assertTrue(tab.evaluate(foreign).asInt() > 0);
+            tab.awaitIncident();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("views")
+    void fitsAnyWindowAndDoesNotMoveWhatIsThere(View view) {
+        for (int width : List.of(1280, 390)) {
+            try (var tab = browser.open()) {
+                tab.size(width, 800);
+                tab.open("http://" + cluster.admin(3) + "/" + view.path());
+                tab.await("document.querySelector('[data-test=" + view.rows() + "]')");
+
+                assertEquals(
+                        width,
+                        tab.evaluate("document.documentElement.scrollWidth").asInt());
+                var paintMs = tab.evaluate("performance.getEntriesByName('first-contentful-paint')[0].startTime")
+                        .asDouble();
+                assertTrue(paintMs < FIRST_PAINT_MS, "painted after " + paintMs + " ms");
+                var bytes = tab.evaluate("""
+                    performance.getEntries()
+                      .filter(entry => entry.entryType === 'navigation' || entry.name.includes('/page/'))
+                      .reduce((sum, entry) => sum + entry.encodedBodySize, 0)\
+                    """).asLong();
+                assertTrue(bytes > 0 && bytes < BYTES_MAX, "the page has " + bytes + " bytes");
+                System.out.printf("first paint after %.0f ms, %d bytes%n", paintMs, bytes);
+                var shift = tab.evaluate("""
+                    (() => {
+                      const observer = new PerformanceObserver(() => {});
+                      observer.observe({ type: 'layout-shift', buffered: true });
+                      return observer.takeRecords().reduce((sum, shift) => sum + shift.value, 0);
+                    })()\
+                    """).asDouble();
+                assertTrue(shift < LAYOUT_SHIFT_MAX, "layout shift " + shift);
+                assertEquals(List.of(), tab.incidents());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("views")
+    void isAccessible(View view) throws IOException {
+        String axe;
+        try (var script = WebUiIT.class.getResourceAsStream("/axe.min.js")) {
+            axe = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        }
+        try (var tab = open(1, view.path())) {
+            tab.await("document.querySelector('[data-test=" + view.rows() + "]')");
+            tab.evaluate(axe + "; 0");
+            for (boolean dark : new boolean[] {false, true}) {
+                tab.dark(dark);
+                var findings = tab.evaluate("""
+                    axe.run().then(results => results.violations.map(finding =>
+                      finding.id + ': ' + finding.nodes.map(node => node.target + ' ' + node.failureSummary).join('; ')))\
+                    """);
+                assertEquals("[]", findings.toString(), dark ? "dark" : "light");
+            }
+        }
+    }
+}

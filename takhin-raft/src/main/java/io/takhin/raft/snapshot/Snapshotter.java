@@ -1,0 +1,178 @@
+package io.takhin.raft.snapshot;
+
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.apply.RaftGroupMachine;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a group's snapshots: captures the state between two entries, syncs the files that it refers to in the
+ * background, and then writes the snapshot itself. If that fails, the previous snapshot stays valid, and the Raft log
+ * grows until the next success.
+ */
+public final class Snapshotter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
+
+    /** How long a snapshot that a peer is copying is kept after each of the peer's requests. */
+    private static final long PIN_NANOS = 30_000_000_000L;
+
+    /** Maximum total time that a snapshot is kept for a copy, so that the Raft log does not grow without bound. */
+    private static final long PIN_NANOS_MAX = 600_000_000_000L;
+
+    private final String group;
+    private final SnapshotStore store;
+    private final Executor background;
+    private final Runnable written;
+    private final LongSupplier nanoTime;
+    private final AtomicBoolean underWay = new AtomicBoolean();
+    private volatile Optional<Snapshot> newest = Optional.empty();
+    private volatile long newestMs;
+    private volatile Pin pin = Pin.NONE;
+    private volatile String problem = "";
+
+    private record Pin(long index, long sinceNanos, long untilNanos) {
+        static final Pin NONE = new Pin(-1, 0, 0);
+
+        boolean holds(long nowNanos) {
+            return index >= 0 && nowNanos - untilNanos < 0 && nowNanos - sinceNanos < PIN_NANOS_MAX;
+        }
+    }
+
+    /** {@code written} runs after each snapshot, on the background thread. */
+    public Snapshotter(String group, SnapshotStore store, Executor background, Runnable written) {
+        this(group, store, background, written, System::nanoTime);
+    }
+
+    /** Uses another clock than {@link System#nanoTime}. */
+    public Snapshotter(
+            String group, SnapshotStore store, Executor background, Runnable written, LongSupplier nanoTime) {
+        this.group = group;
+        this.store = store;
+        this.background = background;
+        this.written = written;
+        this.nanoTime = nanoTime;
+    }
+
+    /** The name of the group. */
+    public String group() {
+        return group;
+    }
+
+    /** Reads the newest snapshot from disk. */
+    public Optional<Snapshot> open() throws IOException {
+        newest = store.newest();
+        newestMs = newest.isPresent() ? store.writtenMs(newest.get().at()) : 0;
+        return newest;
+    }
+
+    /** The newest snapshot on disk. */
+    public Optional<Snapshot> newest() {
+        return newest;
+    }
+
+    /** When the newest snapshot was written, in ms since the epoch; 0 without one. Thread-safe. */
+    public long newestMs() {
+        return newestMs;
+    }
+
+    /** Why the last attempt to write a snapshot failed, empty if it did not. */
+    public String problem() {
+        return problem;
+    }
+
+    /** Suspends snapshots for this reason. */
+    public void hold(String reason) {
+        problem = reason;
+    }
+
+    /**
+     * The index up to which the Raft log can be purged: the newest snapshot's, or that of an older one that a peer is
+     * copying.
+     */
+    public long releasableIndex() {
+        long index = newest.map(snapshot -> snapshot.at().index()).orElse(-1L);
+        var held = pin;
+        return held.holds(nanoTime.getAsLong()) ? Math.min(index, held.index) : index;
+    }
+
+    /** Returns the newest snapshot and keeps it for a peer that copies the data it refers to. */
+    public Optional<Snapshot> newestForCopy() {
+        long now = nanoTime.getAsLong();
+        var given = newest;
+        var held = pin;
+        if (given.isPresent()) {
+            pin = held.holds(now)
+                    ? new Pin(held.index, held.sinceNanos, now + PIN_NANOS)
+                    : new Pin(given.get().at().index(), now, now + PIN_NANOS);
+        }
+        return given;
+    }
+
+    /** Keeps a snapshot for longer because the peer is still copying. */
+    public void extend() {
+        var held = pin;
+        long now = nanoTime.getAsLong();
+        if (held.holds(now)) {
+            pin = new Pin(held.index, held.sinceNanos, now + PIN_NANOS);
+        }
+    }
+
+    /** Starts writing a captured state in the background, unless another write is in progress. */
+    public void write(LogPosition at, RaftGroupMachine.Captured captured) {
+        if (newest.filter(before -> before.at().index() >= at.index()).isPresent()
+                || !underWay.compareAndSet(false, true)) {
+            return;
+        }
+        problem = "";
+        try {
+            background.execute(() -> {
+                try {
+                    writeNow(at, captured);
+                } catch (IOException | RuntimeException e) {
+                    problem = String.valueOf(e.getMessage());
+                    LOG.atError().addKeyValue("group", group).setCause(e).log("A snapshot can't be written");
+                } finally {
+                    underWay.set(false);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The node is closing; the log has all entries.
+            underWay.set(false);
+        }
+    }
+
+    /** Replaces the content of the newest snapshot, durably on return. Does nothing if there is a newer one. */
+    public synchronized void amend(Snapshot amended) throws IOException {
+        if (newest.filter(other -> other.at().equals(amended.at())).isPresent()) {
+            store.write(amended);
+            newest = Optional.of(amended);
+        }
+    }
+
+    /** Writes on the calling thread. The snapshot is durable on return. Does nothing if there is a newer one. */
+    public void writeNow(LogPosition at, RaftGroupMachine.Captured captured) throws IOException {
+        captured.flush();
+        var snapshot = new Snapshot(at, captured.body());
+        synchronized (this) {
+            if (newest.filter(other -> other.at().index() > at.index()).isPresent()) {
+                return;
+            }
+            store.write(snapshot);
+            newest = Optional.of(snapshot);
+            newestMs = store.writtenMs(at);
+            captured.durable();
+        }
+        LOG.atDebug()
+                .addKeyValue("group", group)
+                .addKeyValue("index", at.index())
+                .log("Snapshot written");
+        written.run();
+    }
+}
