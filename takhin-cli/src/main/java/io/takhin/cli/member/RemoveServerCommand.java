@@ -13,8 +13,6 @@ import io.takhin.cli.command.Values;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.member.MembershipReply;
-import io.takhin.common.error.ErrorCode;
-import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 
 /** {@code remove-server}. */
@@ -55,21 +53,10 @@ public record RemoveServerCommand(Clients clients) implements Command {
                 ChangeView.VIEW, remove(clients, invocation, invocation.get(ID), invocation.get(UNSAFE), dryRun));
     }
 
-    /** Removes a node. A node that is not a member is an error only for daemons of release 0.1. */
+    /** Removes a node; one that is not a member is no error. */
     static MembershipReply remove(Clients clients, Invocation invocation, String id, boolean unsafe, boolean dryRun)
             throws InterruptedException {
-        try {
-            return remove(clients, invocation, new MembersRemove.Request(id, unsafe, true, dryRun));
-        } catch (TakhinException e) {
-            if (e.error().code() != ErrorCode.USAGE || !e.error().message().contains("\"ifExists\"")) {
-                throw e;
-            }
-            return remove(clients, invocation, new MembersRemove.Request(id, unsafe, null, dryRun));
-        }
-    }
-
-    private static MembershipReply remove(Clients clients, Invocation invocation, MembersRemove.Request request)
-            throws InterruptedException {
+        var request = new MembersRemove.Request(id, unsafe, true, dryRun);
         return Progress.call(clients, invocation, AdminMethods.MEMBERS_REMOVE, request, Progress.EMPTIED);
     }
 }

@@ -48,14 +48,9 @@ final class NodeClient implements AdminClient {
             if (!isInaccessible(e.error().code())) {
                 throw e;
             }
-            try {
-                var reply = forwarded(method, request, timeout);
-                forwards = true;
-                return reply;
-            } catch (TakhinException again) {
-                // A node of an older release forwards nothing.
-                throw again.error().code() == ErrorCode.NOT_FOUND ? e : again;
-            }
+            var reply = forwarded(method, request, timeout);
+            forwards = true;
+            return reply;
         }
     }
 

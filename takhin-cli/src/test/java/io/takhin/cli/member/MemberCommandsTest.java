@@ -20,7 +20,6 @@ import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
-import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -230,25 +229,6 @@ class MemberCommandsTest {
         // Then
         assertEquals(expected, code.code());
         assertEquals("takhin: no\n", cli.err());
-    }
-
-    @Test
-    void removesANodeThroughADaemonOfRelease01() {
-        // Given
-        var refusal = new AdminError(ErrorCode.USAGE, "$: unknown member \"ifExists\"", false, Applied.NO, null);
-        var client = new FakeAdminClient().answering(AdminMethods.MEMBERS_REMOVE, request -> {
-            if (((MembersRemove.Request) request).ifExists() != null) {
-                throw new TakhinException(refusal);
-            }
-            return added(false);
-        });
-        var cli = new CliRun(client);
-
-        // When
-        var code = cli.run("remove-server", "3", "--yes");
-
-        // Then
-        assertEquals(0, code.code(), cli::err);
     }
 
     @ParameterizedTest

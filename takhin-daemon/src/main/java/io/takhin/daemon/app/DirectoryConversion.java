@@ -9,6 +9,7 @@ import io.takhin.daemon.cluster.apply.InitialSnapshots;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.Producers;
@@ -141,6 +142,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         try (var log = FileCommandLog.open(commands)) {
             image = CommandReplay.image(log);
         }
+        FeatureLevel.requireOldest(image.featureLevel(), !image.topics().isEmpty());
         int groups = DataGroups.of(configuration.raft(), 1, Runtime.getRuntime().availableProcessors());
         if (image.dataGroups() == 0) {
             // The node stopped before it stored a cluster id.

@@ -7,6 +7,7 @@ import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
@@ -77,9 +78,9 @@ record ClusterStatus(
                 voter,
                 monitor.alive(id),
                 reported.map(NodeStatus::version).orElse(""),
-                reported.map(known -> known.levels().newest()).orElse(0),
-                reported.map(NodeStatus::kafkaListeners).orElse(Map.of()),
-                reported.map(NodeStatus::rackName).orElse(""));
+                reported.map(known -> known.featureLevels().newest()).orElse(0),
+                reported.map(NodeStatus::listeners).orElse(Map.of()),
+                reported.map(NodeStatus::rack).orElse(""));
     }
 
     /** Problems of other nodes, and connection problems between nodes. */
@@ -145,7 +146,10 @@ record ClusterStatus(
         if (!lagging.isEmpty()) {
             return "the node is catching up with " + String.join(", ", lagging);
         }
-        return groups.image().dataGroups() == 0 || forming.getAsBoolean() ? "the cluster is being formatted" : "";
+        var image = groups.image();
+        return image.dataGroups() == 0 || image.featureLevel() == FeatureLevel.UNSET || forming.getAsBoolean()
+                ? "the cluster is being formatted"
+                : "";
     }
 
     /** Whether a data group can't have a leader now, or was given up. The node serves the others. */

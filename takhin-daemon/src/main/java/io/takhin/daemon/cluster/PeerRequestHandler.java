@@ -74,7 +74,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
     }
 
     @Override
-    public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
+    public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException {
         var query =
                 message.kind() == PeerMessage.Kind.QUERY ? ReplicaQuery.read(message, RecordJson.Unknown.REFUSE) : null;
         boolean known = ids.has(message.group());

@@ -166,7 +166,7 @@ public final class RaftBackend implements Backend {
         handler.connect(new PeerRequestHandler.Parts(
                 groups, links, member, admin, ports.space(), new PartitionQueryHandler(requests, views)));
         registry.logs(groups::lastEntries, () -> !groups.replicas().offline().isEmpty());
-        registry.featureLevel(() -> metadata().featureLevel());
+
         directories.check(node.opened());
         try {
             node.start();

@@ -1,5 +1,7 @@
 package io.takhin.daemon.core;
 
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.security.SecurityChange;
@@ -10,40 +12,14 @@ import org.jspecify.annotations.Nullable;
  * the rules for applying them. Releases that support a common range of levels can run together. Nothing newer than the
  * cluster's level is written until the level is raised.
  *
- * <table> <caption>Levels</caption> <tr><td>1</td><td>release 0.1</td></tr> <tr><td>2</td><td>raising the level;
- * appends of coordinators without a check of their sequence numbers; committed batches of any size; users, ACLs and
- * tokens</td></tr> <tr><td>3</td><td>a limit on the tokens of a user; a new password ends the tokens; quotas of clients</td></tr>
- * <tr><td>4</td><td>messages between nodes in frames of their own</td></tr> <tr><td>5</td><td>data groups with replicas on
- * some of the nodes</td></tr> </table>
+ * <p>Level 5 is the oldest that is supported. Level 6 adds everything that is new in the first release; each such
+ * feature has a constant here. The log of a supported cluster may begin with entries from before it was raised to level
+ * 5. They are decided by the rules of level 5.
  */
 public final class FeatureLevel {
 
-    /** The level of the first release, and of a log without a level. */
-    public static final int FIRST = 1;
-
-    /** The first level at which entries name the origin of appends. */
-    public static final int APPEND_ORIGINS = 2;
-
-    /**
-     * The first level at which committed batches of any size are appended. Below it, a node refuses those that are
-     * larger than segment.bytes, whose default can differ between nodes and change over time.
-     */
-    public static final int BATCHES_OF_ANY_SIZE = 2;
-
-    /** The first level with users, ACLs and tokens. */
-    public static final int SECURITY = 2;
-
-    /** The first level at which a user has a limited number of tokens, and a new password ends them. */
-    public static final int TOKENS_OF_USERS = 3;
-
-    /** The first level with quotas of clients. */
-    public static final int QUOTAS = 3;
-
-    /** Nodes send messages to each other in frames of their own, no longer as client requests of Ratis. */
-    public static final int TYPED_MESSAGES = 4;
-
-    /** The first level at which data groups can have replicas on some of the nodes. */
-    public static final int PLACEMENT = 5;
+    /** The level of a Raft group whose log has not set one yet: it is still being formatted. */
+    public static final int UNSET = 1;
 
     /** The oldest level that this release supports. */
     public static final int OLDEST = 5;
@@ -60,35 +36,34 @@ public final class FeatureLevel {
     public static int of(MetadataCommand command) {
         return switch (command) {
             // Valid at any level: the leader has checked that all nodes support the new level.
-            case MetadataCommand.RaiseFeatureLevel raise -> FIRST;
-            case MetadataCommand.FormatCluster format -> FIRST;
-            case MetadataCommand.CreateTopic create -> FIRST;
-            case MetadataCommand.DeleteTopic delete -> FIRST;
-            case MetadataCommand.AddPartitions add -> FIRST;
-            case MetadataCommand.AlterConfigs alter -> FIRST;
-            case MetadataCommand.AlterNodeConfigs alter -> FIRST;
-            case MetadataCommand.AllocateProducerIds allocate -> FIRST;
-            case MetadataCommand.StartChange start -> FIRST;
-            case MetadataCommand.AdvanceChange advance -> FIRST;
-            case MetadataCommand.RollBackChange back -> FIRST;
-            case MetadataCommand.AbandonChange abandon -> FIRST;
-            case MetadataCommand.DrainNode drain -> drain.emptied() == null ? FIRST : PLACEMENT;
-            case MetadataCommand.HoldLeaders hold -> FIRST;
-            case MetadataCommand.Balance balance -> PLACEMENT;
-            case MetadataCommand.ReplaceGroup replace -> PLACEMENT;
-            case MetadataCommand.ReassignGroup reassign -> PLACEMENT;
-            case MetadataCommand.PlaceGroups place -> PLACEMENT;
-            case MetadataCommand.StartRegrouping start -> PLACEMENT;
-            case MetadataCommand.EndRegrouping end -> PLACEMENT;
+            case MetadataCommand.RaiseFeatureLevel raise -> UNSET;
+            case MetadataCommand.FormatCluster format -> UNSET;
+            case MetadataCommand.CreateTopic create -> UNSET;
+            case MetadataCommand.DeleteTopic delete -> UNSET;
+            case MetadataCommand.AddPartitions add -> UNSET;
+            case MetadataCommand.AlterConfigs alter -> UNSET;
+            case MetadataCommand.AlterNodeConfigs alter -> UNSET;
+            case MetadataCommand.AllocateProducerIds allocate -> UNSET;
+            case MetadataCommand.StartChange start -> UNSET;
+            case MetadataCommand.AdvanceChange advance -> UNSET;
+            case MetadataCommand.RollBackChange back -> UNSET;
+            case MetadataCommand.AbandonChange abandon -> UNSET;
+            case MetadataCommand.DrainNode drain -> drain.emptied() == null ? UNSET : OLDEST;
+            case MetadataCommand.HoldLeaders hold -> UNSET;
+            case MetadataCommand.Balance balance -> OLDEST;
+            case MetadataCommand.ReplaceGroup replace -> OLDEST;
+            case MetadataCommand.ReassignGroup reassign -> OLDEST;
+            case MetadataCommand.PlaceGroups place -> OLDEST;
+            case MetadataCommand.StartRegrouping start -> OLDEST;
+            case MetadataCommand.EndRegrouping end -> OLDEST;
             case MetadataCommand.ChangeSecurity change -> of(change.change());
         };
     }
 
     private static int of(SecurityChange change) {
         return switch (change) {
-            case SecurityChange.AlterQuota _ -> QUOTAS;
-            case SecurityChange.AlterUser alter when alter.keepTokens() != null -> TOKENS_OF_USERS;
-            case SecurityChange.AlterUser _,
+            case SecurityChange.AlterQuota _,
+                    SecurityChange.AlterUser _,
                     SecurityChange.DeleteUser _,
                     SecurityChange.AlterAcls _,
                     SecurityChange.AddToken _,
@@ -97,8 +72,32 @@ public final class FeatureLevel {
                     SecurityChange.RequireNodeTls _,
                     SecurityChange.AddJoinToken _,
                     SecurityChange.UseJoinToken _,
-                    SecurityChange.SetAuthorization _ -> SECURITY;
+                    SecurityChange.SetAuthorization _ -> OLDEST;
         };
+    }
+
+    /** Whether a command is valid in a log at this level. */
+    public static boolean allows(int level, MetadataCommand command) {
+        return of(command) <= (level == UNSET ? UNSET : Math.max(level, OLDEST));
+    }
+
+    /**
+     * Refuses a data directory that an unsupported, older release has left behind.
+     *
+     * @param level the highest level in the directory's metadata
+     * @param hasTopics whether that has topics; without a level and topics, the cluster is still being formatted
+     * @throws TakhinException with CONFLICT, and the steps to upgrade the directory
+     */
+    public static void requireOldest(int level, boolean hasTopics) {
+        if (level < OLDEST && (level != UNSET || hasTopics)) {
+            throw TakhinException.of(
+                            ErrorCode.CONFLICT,
+                            "the data directory is at feature level " + level + ", but this release supports only "
+                                    + OLDEST + " to " + NEWEST)
+                    .withHint(
+                            "start all nodes with a build of commit 973b88e9, run takhin cluster upgrade, then install"
+                                    + " this release");
+        }
     }
 
     /**
@@ -111,7 +110,7 @@ public final class FeatureLevel {
         if (level > NEWEST) {
             throw new UnsupportedLevelException(
                     "the cluster is at feature level " + level + (release == null ? "" : " of release " + release)
-                            + ", but this release supports only " + FIRST + " to " + NEWEST);
+                            + ", but this release supports only " + OLDEST + " to " + NEWEST);
         }
         return level;
     }

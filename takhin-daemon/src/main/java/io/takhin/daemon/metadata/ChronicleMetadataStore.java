@@ -105,7 +105,7 @@ public final class ChronicleMetadataStore implements MetadataStore {
 
     private static MetadataImage image(CleanMark mark, List<TopicState> topics) {
         var events = new ArrayList<MetadataEvent>();
-        events.add(new FeatureLevelRaised(Math.max(FeatureLevel.FIRST, mark.featureLevel())));
+        events.add(new FeatureLevelRaised(Math.max(FeatureLevel.UNSET, mark.featureLevel())));
         events.add(new ClusterFormatted(mark.clusterId(), mark.dataGroups()));
         events.add(new ProducerIdsAllocated(mark.nextProducerId(), 0));
         events.add(new ControlReplaced(mark.control()));

@@ -234,11 +234,6 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     }
 
     @Override
-    public int segmentBytes(TopicState topic) {
-        return rules.logConfig(topic.configs()).segmentSize();
-    }
-
-    @Override
     public void configure(TopicState topic) {
         super.configure(register(topic));
     }

@@ -70,19 +70,17 @@ class FeatureLevelIT {
     }
 
     @Test
-    void aNewClusterIsRaisedWhenItsLastNodeJoinsThoughTheFirstLeaderHasEnded() throws Exception {
+    void aNewClusterGetsItsLevelWithoutAMemberThatStartsLater() throws Exception {
         try (var cluster = new RaftCluster(directory, 3, 1, RaftFixture.tuning())) {
             // Given
             cluster.startNode(1);
             cluster.startNode(2);
             cluster.awaitReady();
-            int leader = cluster.node(1).localRaftGroups().metadata().leads() ? 1 : 2;
-            assertEquals(FeatureLevel.FIRST, cluster.node(leader).metadata().featureLevel());
+            assertEquals(FeatureLevel.NEWEST, cluster.node(1).metadata().featureLevel());
+            assertEquals(FeatureLevel.NEWEST, cluster.node(2).metadata().featureLevel());
 
             // When
-            cluster.stop(leader);
             cluster.startNode(3);
-            cluster.startNode(leader);
 
             // Then
             awaitNewestLevel(cluster);

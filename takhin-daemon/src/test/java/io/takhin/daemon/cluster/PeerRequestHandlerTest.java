@@ -9,6 +9,7 @@ import io.takhin.daemon.cluster.apply.PeerAdmission;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerMessage;
 import io.takhin.raft.peer.UnknownRaftGroupException;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +35,7 @@ class PeerRequestHandlerTest {
         var incarnations = new KnownIncarnations(directory, List.of("1@127.0.0.1:1"), 1);
         var message = new PeerMessage(PeerMessage.Kind.QUERY, group, ByteBuffer.wrap(RecordJson.toBytes(query)));
         return new PeerRequestHandler(options, IDS, incarnations, Runnable::run)
-                .answer(message, Optional.empty())
+                .answer(message, PeerIdentity.joining(2, "127.0.0.1:1"))
                 .join();
     }
 

@@ -1,9 +1,11 @@
 package io.takhin.daemon.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.cluster.ClusterUpgrade;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -23,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Data directories of the first release (commit 3ff930e), whose nodes ended at an entry of their log, and again after
- * each restart. Each has a topic {@code good} with two records.
+ * Data directories whose Raft logs begin at feature level 1 and contain an entry that can't be applied. Each has a
+ * topic {@code good} with two records. Those named {@code raised-*} were raised to level 5 by commit 973b88e9, which
+ * was then killed.
  */
 @Tag("long")
 class PreviousReleaseIT {
@@ -73,7 +76,7 @@ class PreviousReleaseIT {
     @Test
     void startsWithATopicThatCannotBeOpenedAndServesItOnceItsConfigIsCorrected() throws Exception {
         // Given
-        try (var node = start("config.zip")) {
+        try (var node = start("raised-config.zip")) {
             var broken = node.metadata().topic("broken").orElseThrow().partition(0);
             RaftFixture.await("offline", TIMEOUT, () -> !node.offlineReplicas().isEmpty());
             assertServes(node);
@@ -95,21 +98,33 @@ class PreviousReleaseIT {
     @Test
     void skipsAnEntryThatIsNoCommandAndStaysAtItsLevelUntilItIsRaised() throws Exception {
         // Given
-        try (var node = start("entry.zip")) {
+        try (var node = start("raised-entry.zip")) {
             assertServes(node);
             assertEquals(1, faults.skipped().size());
             assertTrue(
                     faults.skipped().getFirst().startsWith("metadata/"),
                     faults.skipped().getFirst());
-            assertEquals(FeatureLevel.FIRST, node.metadata().featureLevel());
+            assertEquals(FeatureLevel.OLDEST, node.metadata().featureLevel());
 
             // When
             var raised = node.admin().upgrade(new ClusterUpgrade.Request(false), TIMEOUT);
 
             // Then
-            assertEquals(FeatureLevel.FIRST, raised.before());
+            assertEquals(FeatureLevel.OLDEST, raised.before());
             assertEquals(FeatureLevel.NEWEST, node.metadata().featureLevel());
         }
         faults.assertNoBug();
+    }
+
+    @Test
+    void refusesADirectoryThatWasNotRaisedAndSaysHowToUpgradeIt() {
+        // When
+        var refused =
+                assertThrows(TakhinException.class, () -> start("entry.zip")).error();
+
+        // Then
+        assertEquals(
+                "the data directory is at feature level 1, but this release supports only 5 to 6", refused.message());
+        assertTrue(refused.hint().contains("973b88e9, run takhin cluster upgrade"), refused.hint());
     }
 }

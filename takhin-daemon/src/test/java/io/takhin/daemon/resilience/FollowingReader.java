@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -35,25 +34,17 @@ final class FollowingReader implements AutoCloseable {
      * {@code committed} reads what transactions have committed, where offsets are missing; each list's index is none.
      */
     FollowingReader(String topic, int partitions, String bootstrap, boolean committed) {
-        this(topic, partitions, bootstrap, committed, _ -> false);
-    }
 
-    /** Continues with a new consumer after failures that match {@code expected}. */
-    FollowingReader(
-            String topic, int partitions, String bootstrap, boolean committed, Predicate<RuntimeException> expected) {
         this.next = new long[partitions];
         this.values = IntStream.range(0, partitions)
                 .<List<String>>mapToObj(_ -> Collections.synchronizedList(new ArrayList<>()))
                 .toList();
-        this.thread = Thread.ofPlatform().daemon().name("takhin-reader").start(() -> {
-            while (follow(topic, bootstrap, committed, expected)) {
-                // The next consumer continues where this one ended.
-            }
-        });
+        this.thread =
+                Thread.ofPlatform().daemon().name("takhin-reader").start(() -> follow(topic, bootstrap, committed));
     }
 
-    /** Reads until it is told to stop, or fails; returns whether another consumer is to continue. */
-    private boolean follow(String topic, String bootstrap, boolean committed, Predicate<RuntimeException> expected) {
+    /** Reads until it is told to stop, or fails. */
+    private void follow(String topic, String bootstrap, boolean committed) {
         Map<String, Object> config = Map.of(
                 ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
                 bootstrap,
@@ -86,12 +77,9 @@ final class FollowingReader implements AutoCloseable {
                 });
             }
         } catch (RuntimeException e) {
-            if (expected.test(e)) {
-                return true;
-            }
+
             problems.add("the consumer failed: " + e);
         }
-        return false;
     }
 
     /** The values read so far, by partition; each list's index is the offset. */

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -62,10 +61,10 @@ class MixedReleasesIT {
             create(cluster, IN, PARTITIONS);
             create(cluster, OUT, PARTITIONS);
             var done = new ArrayList<String>();
-            var producers = new ArrayList<NumberedProducer>();
+
             try (var reader = follow(cluster, IN, false);
                     var transformed = follow(cluster, OUT, true)) {
-                var producer = start(cluster, producers);
+                var producer = new NumberedProducer("p0", IN, PARTITIONS, cluster.bootstrap());
                 var transformer = new Transformer(IN, OUT, cluster.bootstrap(), "classic");
                 work(cluster, producer, transformer, done);
 
@@ -89,7 +88,7 @@ class MixedReleasesIT {
 
                 // Then
                 producer.close();
-                var records = new RecordCheck(producers, reader.values());
+                var records = new RecordCheck(List.of(producer), reader.values());
                 ServeCluster.await(
                         () -> count(transformed) + " of " + count(reader) + " records are transformed after " + done
                                 + ", begun anew: " + transformer.failures(),
@@ -109,34 +108,7 @@ class MixedReleasesIT {
     }
 
     private static FollowingReader follow(ServeCluster cluster, String topic, boolean committed) {
-        return new FollowingReader(topic, PARTITIONS, cluster.bootstrap(), committed, PreviousRelease::endsConsumer);
-    }
-
-    /**
-     * Starts a producer and waits until its first records are accepted. If a partition's leader changes before that,
-     * release 0.1 accepts later batches first, and then never the first ones; another producer takes its place.
-     */
-    private static NumberedProducer start(ServeCluster cluster, List<NumberedProducer> all) {
-        while (true) {
-            var started = new NumberedProducer("p" + all.size(), IN, PARTITIONS, cluster.bootstrap());
-            all.add(started);
-            ServeCluster.await(
-                    "each partition has a record", () -> firsts(started).size() == PARTITIONS);
-            if (firsts(started).entrySet().stream()
-                    .allMatch(first -> first.getValue().endsWith(":" + first.getKey()))) {
-                return started;
-            }
-            started.discard();
-        }
-    }
-
-    /** The first acknowledged value of each partition. */
-    private static Map<Integer, String> firsts(NumberedProducer producer) {
-        return producer.acknowledged().stream()
-                .collect(Collectors.toMap(
-                        NumberedProducer.Acknowledged::partition,
-                        NumberedProducer.Acknowledged::value,
-                        (first, _) -> first));
+        return new FollowingReader(topic, PARTITIONS, cluster.bootstrap(), committed);
     }
 
     private static void replace(ServeCluster cluster, int id, Runnable start) throws Exception {

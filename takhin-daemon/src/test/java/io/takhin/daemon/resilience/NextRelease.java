@@ -70,8 +70,8 @@ final class NextRelease {
 
     private void raiseLevel() throws IOException {
         change(CORE + "FeatureLevel.java", "int NEWEST = " + LEVEL + ";", "int NEWEST = " + NEXT + ";");
-        change(CORE + "FeatureLevel.java", "case MetadataCommand.AllocateProducerIds allocate -> FIRST;", """
-            case MetadataCommand.AllocateProducerIds allocate -> allocate.reason() == null ? FIRST : NEWEST;
+        change(CORE + "FeatureLevel.java", "case MetadataCommand.AllocateProducerIds allocate -> UNSET;", """
+            case MetadataCommand.AllocateProducerIds allocate -> allocate.reason() == null ? UNSET : NEWEST;
             case MetadataCommand.SkipProducerIds skip -> NEWEST;
             """);
     }

@@ -152,12 +152,6 @@ final class NumberedProducer implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(longestGapNanos.getAndSet(0));
     }
 
-    /** Sends nothing more, and does not wait for the answers to what was sent. */
-    void discard() {
-        discarded = true;
-        close();
-    }
-
     /** Sends nothing more and waits for the answers to what was sent. */
     @Override
     public void close() {

@@ -21,15 +21,6 @@ final class PreviousRelease {
     private PreviousRelease() {}
 
     /**
-     * Whether a consumer ended because of a known fault of release 0.1: a node that is stopping answers fetches with an
-     * error that Kafka's consumer does not expect.
-     */
-    static boolean endsConsumer(RuntimeException failure) {
-        return failure instanceof IllegalStateException
-                && String.valueOf(failure.getMessage()).startsWith("Unexpected error code 7 ");
-    }
-
-    /**
      * The command that runs its {@code takhin serve}; flags are to be added. Builds the release first, unless that was
      * done, and skips the test where this clone does not have its commit.
      */

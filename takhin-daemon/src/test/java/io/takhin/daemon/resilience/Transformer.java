@@ -66,10 +66,7 @@ final class Transformer implements AutoCloseable {
                     commits.incrementAndGet();
                 }
             }
-        } catch (RuntimeException e) {
-            if (!(e instanceof KafkaException) && !PreviousRelease.endsConsumer(e)) {
-                throw e;
-            }
+        } catch (KafkaException e) {
             // What was not committed is aborted when the next one begins, and read again.
             failures.add(String.valueOf(e));
         }

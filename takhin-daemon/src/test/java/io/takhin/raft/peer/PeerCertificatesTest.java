@@ -72,7 +72,7 @@ class PeerCertificatesTest {
             });
             try (var socket = listener.accept();
                     var accepted = PeerChannel.accept(socket, watch)) {
-                return "node " + accepted.caller().orElseThrow().nodeId();
+                return "node " + accepted.caller().nodeId();
             } catch (IOException e) {
                 return e.toString();
             } finally {

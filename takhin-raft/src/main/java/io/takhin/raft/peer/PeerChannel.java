@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -33,9 +33,6 @@ final class PeerChannel implements AutoCloseable {
 
     /** The first bytes of a connection; the last byte is the protocol version. */
     static final long PREFACE = 0x7461_6B68_696E_0002L;
-
-    /** The first bytes of a connection in release 0.1, which has no handshake. */
-    static final long UNNAMED_PREFACE = 0x7461_6B68_696E_0001L;
 
     /** Maximum size of a frame: twice that of an append request, and that of the largest answer. */
     @Limit(of = "Message between nodes", value = "the connection is closed")
@@ -93,23 +90,6 @@ final class PeerChannel implements AutoCloseable {
         }
     }
 
-    /** Connects to a peer of release 0.1, which has no handshake. */
-    static PeerChannel connectUnnamed(InetSocketAddress address, int timeoutMs, PeerTimer watch) throws IOException {
-        var channel = SocketChannel.open();
-        try {
-            channel.socket().connect(address, timeoutMs);
-            var connected = new PeerChannel(
-                    channel, PeerSocket.connected(channel.socket(), watch.gate().tls(), timeoutMs), watch);
-            connected.write(() -> connected.out.write(
-                    ByteBuffer.allocate(Long.BYTES).putLong(UNNAMED_PREFACE).array()));
-            watch.add(connected);
-            return connected;
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
-        }
-    }
-
     /**
      * Accepts a peer's connection, and reads its identity within the timeout of the watch.
      *
@@ -123,16 +103,9 @@ final class PeerChannel implements AutoCloseable {
         try {
             accepted.waitingSinceNanos = PeerTimer.now();
             long preface = ByteBuffer.wrap(accepted.read(Long.BYTES)).getLong();
-            if (preface == UNNAMED_PREFACE && watch.gate().admitsUnnamed()) {
-                accepted.waitingSinceNanos = PeerTimer.NOT_WAITING;
-                return accepted;
-            }
+
             if (preface != PREFACE) {
-                throw new PeerProtocolException(
-                        preface == UNNAMED_PREFACE
-                                ? "it runs release 0.1, which is refused at this feature level, and while this node"
-                                        + " starts"
-                                : "not a node of this release");
+                throw new PeerProtocolException("not a node of a supported release");
             }
             var greeting = PeerHandshake.read(accepted.in, PeerHandshake.Greeting.class);
             accepted.waitingSinceNanos = PeerTimer.NOT_WAITING;
@@ -152,9 +125,9 @@ final class PeerChannel implements AutoCloseable {
         }
     }
 
-    /** The identity of the connecting node; empty for release 0.1. */
-    Optional<PeerIdentity> caller() {
-        return Optional.ofNullable(caller);
+    /** The identity of the connecting node. Only a connection that this node has accepted has one. */
+    PeerIdentity caller() {
+        return Objects.requireNonNull(caller);
     }
 
     /** Waits for the identity of the other side. Must be called once, before the first frame is read. */

@@ -1,7 +1,6 @@
 package io.takhin.raft.peer;
 
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.RatisForms;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -11,10 +10,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.SetConfigurationRequest;
@@ -31,8 +28,7 @@ public final class PeerClient implements AutoCloseable {
     private static final long TIMEOUT_MS = 5_000;
 
     private final PeerTimer watch;
-    private final ClientId clientId = ClientId.randomId();
-    private final AtomicLong calls = new AtomicLong();
+
     private final ConcurrentMap<RaftMember, SharedPeerConnection> slots = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -47,7 +43,7 @@ public final class PeerClient implements AutoCloseable {
      * @throws IOException if there is no answer in time
      */
     public PeerIdentity identify(RaftMember peer, Duration timeout) throws IOException {
-        try (var connection = PeerConnection.open(peer, "identify", watch, true)) {
+        try (var connection = PeerConnection.open(peer, "identify", watch)) {
             return connection.reached().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -66,9 +62,8 @@ public final class PeerClient implements AutoCloseable {
     public CompletableFuture<byte[]> send(RaftMember peer, PeerMessage message) {
         try {
             var connection = connection(peer);
-            return (watch.gate().knowsTypedMessages()
-                            ? connection.call(message)
-                            : sendAsRequest(connection, peer, message))
+            return connection
+                    .call(message)
                     .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .whenComplete((_, failure) -> {
                         if (failure instanceof TimeoutException && connection.silentNanos() > limitNanos()) {
@@ -79,20 +74,6 @@ public final class PeerClient implements AutoCloseable {
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private CompletableFuture<byte[]> sendAsRequest(PeerConnection connection, RaftMember peer, PeerMessage message) {
-        var request = message.toRequest(clientId, RatisForms.id(peer), calls.incrementAndGet());
-        return connection
-                .call(
-                        PeerFrameType.MESSAGE,
-                        ClientProtoUtils.toRaftClientRequestProto(request),
-                        RaftClientReplyProto.parser())
-                .thenApply(ClientProtoUtils::toRaftClientReply)
-                .thenCompose(reply -> reply.isSuccess()
-                        ? CompletableFuture.completedFuture(
-                                reply.getMessage().getContent().toByteArray())
-                        : CompletableFuture.failedFuture(reply.getException()));
     }
 
     /**

@@ -25,10 +25,7 @@ final class PeerConnection implements AutoCloseable {
     private final PeerChannel channel;
     private final RaftMember peer;
     private final String address;
-    private final PeerTimer watch;
     private final PeerGate gate;
-    /** Whether there is a handshake; release 0.1 has none. */
-    private final boolean named;
 
     private final CompletableFuture<PeerIdentity> reached = new CompletableFuture<>();
     private final ConcurrentMap<Long, CompletableFuture<PeerFrame>> waiting = new ConcurrentHashMap<>();
@@ -37,26 +34,21 @@ final class PeerConnection implements AutoCloseable {
     private volatile long answeredNanos = openedNanos;
     private volatile @Nullable IOException broken;
 
-    private PeerConnection(PeerChannel channel, RaftMember peer, String address, boolean named, PeerTimer watch) {
+    private PeerConnection(PeerChannel channel, RaftMember peer, String address, PeerTimer watch) {
         this.channel = channel;
         this.peer = peer;
         this.address = address;
-        this.named = named;
-        this.watch = watch;
+
         this.gate = watch.gate();
     }
 
     /** Connects; {@code use} becomes part of the thread's name. */
     static PeerConnection open(RaftMember peer, String use, PeerTimer watch) throws IOException {
-        return open(peer, use, watch, !watch.isUnnamed(watch.gate().addressOf(peer)));
-    }
 
-    /** The same; {@code named} is false for a node of release 0.1, which has no handshake. */
-    static PeerConnection open(RaftMember peer, String use, PeerTimer watch, boolean named) throws IOException {
         var address = watch.gate().addressOf(peer);
         int colon = address.lastIndexOf(':');
         var to = new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-        var connection = new PeerConnection(connect(to, peer, address, named, watch), peer, address, named, watch);
+        var connection = new PeerConnection(connect(to, peer, address, watch), peer, address, watch);
         Thread.ofPlatform()
                 .daemon()
                 .name("takhin-peer-" + use + "-" + RatisForms.id(peer))
@@ -64,12 +56,10 @@ final class PeerConnection implements AutoCloseable {
         return connection;
     }
 
-    private static PeerChannel connect(
-            InetSocketAddress to, RaftMember peer, String address, boolean named, PeerTimer watch) throws IOException {
+    private static PeerChannel connect(InetSocketAddress to, RaftMember peer, String address, PeerTimer watch)
+            throws IOException {
         try {
-            return named
-                    ? PeerChannel.connect(to, RatisForms.id(peer).toString(), CONNECT_MS, watch)
-                    : PeerChannel.connectUnnamed(to, CONNECT_MS, watch);
+            return PeerChannel.connect(to, RatisForms.id(peer).toString(), CONNECT_MS, watch);
         } catch (IOException e) {
             watch.gate().unreachable(peer, address);
             throw e;
@@ -145,7 +135,7 @@ final class PeerConnection implements AutoCloseable {
     private void readWelcome() throws IOException {
         var welcome = channel.readWelcome();
         reached.complete(welcome.from());
-        watch.isNamed(address);
+
         if (!welcome.refusal().isEmpty()) {
             gate.unreachable(peer, address);
             gate.refused(welcome.from(), welcome.refusal());
@@ -160,11 +150,7 @@ final class PeerConnection implements AutoCloseable {
 
     private void read() {
         try {
-            if (named) {
-                readWelcome();
-            } else {
-                reached.completeExceptionally(new IOException("a node of release 0.1 has no identity"));
-            }
+            readWelcome();
             while (true) {
                 var frame = channel.read();
                 answeredNanos = System.nanoTime();
@@ -175,9 +161,6 @@ final class PeerConnection implements AutoCloseable {
                 frame.release();
             }
         } catch (IOException | RuntimeException e) {
-            if (broken == null && (!named || !reached.isDone())) {
-                watch.handshakeFailed(address, named);
-            }
             end(e instanceof IOException io ? io : new IOException("an answer can't be parsed: " + e.getMessage(), e));
         }
     }

@@ -14,7 +14,7 @@ enum PeerFrameType {
     ELECTION(4, PeerFrameType.SMALL),
     /** {@code ReadIndexRequestProto} (Raft §6.4). */
     READ_INDEX(5, PeerFrameType.SMALL),
-    /** {@code RaftClientRequestProto}: a {@link PeerMessage} as release 0.1 sends it. */
+    /** {@code RaftClientRequestProto}: a {@link PeerMessage} in the form that this release only receives. */
     MESSAGE(6, PeerChannel.FRAME_BYTES_MAX),
     /** {@code SetConfigurationRequestProto}. */
     CONFIGURATION(7, PeerFrameType.SMALL),

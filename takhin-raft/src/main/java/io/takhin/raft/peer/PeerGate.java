@@ -56,19 +56,6 @@ public interface PeerGate {
         return !peer.clusterId().isEmpty();
     }
 
-    /**
-     * Whether peers of release 0.1 are admitted, which have no handshake. True while the cluster is at their feature
-     * level.
-     */
-    default boolean admitsUnnamed() {
-        return false;
-    }
-
-    /** Whether all nodes know {@link PeerMessage} as a frame; otherwise it is sent in the form of release 0.1. */
-    default boolean knowsTypedMessages() {
-        return false;
-    }
-
     /** Maximum number of bytes of received messages on the heap, for each direction of connections. */
     default long messageBytesMax() {
         return Runtime.getRuntime().maxMemory() / 20;
@@ -95,11 +82,7 @@ public interface PeerGate {
 
     /** Admits all nodes with a valid certificate. */
     static PeerGate open(PeerIdentity self, NodeTls tls) {
-        return open(self, tls, true);
-    }
 
-    /** The same; {@code admitsUnnamed} says whether that includes nodes of release 0.1, which have no handshake. */
-    static PeerGate open(PeerIdentity self, NodeTls tls, boolean admitsUnnamed) {
         return new PeerGate() {
             @Override
             public NodeTls tls() {
@@ -119,11 +102,6 @@ public interface PeerGate {
             @Override
             public String checkAnswer(PeerIdentity peer, RaftMember wanted) {
                 return "";
-            }
-
-            @Override
-            public boolean admitsUnnamed() {
-                return admitsUnnamed;
             }
 
             @Override

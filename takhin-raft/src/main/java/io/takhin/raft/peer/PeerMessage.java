@@ -3,12 +3,9 @@ package io.takhin.raft.peer;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -17,8 +14,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  *
  * <pre>u128 Raft group | content</pre>
  *
- * <p>Nodes of release 0.1 know only {@link PeerFrameType#MESSAGE}: a client request of Ratis that reads stale state,
- * whose content is {@code u8 kind | content}.
+ * <p>A node of the previous release sends {@link PeerFrameType#MESSAGE} instead until it has applied the cluster's
+ * feature level, for instance while it joins. That is a Ratis client request for a stale read, whose content is
+ * {@code u8 kind | content}.
  *
  * @param kind what it asks for
  * @param group the Raft group that it concerns
@@ -67,7 +65,7 @@ public record PeerMessage(Kind kind, UUID group, ByteBuffer content) {
                 .flip();
     }
 
-    /** Reads a message in its form of release 0.1. */
+    /** Reads a message from a {@link PeerFrameType#MESSAGE}. */
     static PeerMessage of(RaftClientRequest request) throws PeerProtocolException {
         if (!request.is(RaftClientRequestProto.TypeCase.STALEREAD)) {
             throw new PeerProtocolException("peers can't write to the log of a Raft group");
@@ -86,20 +84,7 @@ public record PeerMessage(Kind kind, UUID group, ByteBuffer content) {
         throw new PeerProtocolException("a message of an unknown kind");
     }
 
-    /** The message in its form of release 0.1. */
-    RaftClientRequest toRequest(ClientId sender, RaftPeerId to, long call) {
-        var bytes = ByteString.copyFrom(new byte[] {kind.code}).concat(UnsafeByteOperations.unsafeWrap(content));
-        return RaftClientRequest.newBuilder()
-                .setClientId(sender)
-                .setServerId(to)
-                .setGroupId(RaftGroupId.valueOf(group))
-                .setCallId(call)
-                .setMessage(Message.valueOf(bytes))
-                .setType(RaftClientRequest.staleReadRequestType(-1))
-                .build();
-    }
-
-    /** The answer to a message in the form of release 0.1. */
+    /** The answer to a {@link PeerFrameType#MESSAGE}. */
     static RaftClientReply reply(RaftClientRequest request, byte[] answer) {
         return RaftClientReply.newBuilder()
                 .setRequest(request)

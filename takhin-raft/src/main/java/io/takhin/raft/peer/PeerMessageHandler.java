@@ -2,7 +2,6 @@ package io.takhin.raft.peer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the messages of other nodes that Raft itself does not need. */
@@ -15,10 +14,10 @@ public interface PeerMessageHandler {
      * Answers a message. Called on the connection's thread in the order of the messages; the sender's next messages
      * wait for the return. The other node receives the text of a failure.
      *
-     * @param from the node that sent it; empty for release 0.1, which has no identity
+     * @param from the node that sent it
      * @throws UnknownRaftGroupException if this node has no such Raft group
      * @throws PeerNotReadyException if its replica does not take part in the group yet
      * @throws IOException if the message is refused
      */
-    CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException;
+    CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException;
 }

@@ -60,14 +60,14 @@ final class PeerSession implements AutoCloseable {
     void run() {
         try (var channel = PeerChannel.accept(socket, watch)) {
             service.sessions().named(this);
-            channel.caller().ifPresent(watch.gate()::connected);
+            watch.gate().connected(channel.caller());
             try {
-                var caller = SessionCaller.of(channel.caller(), watch.gate(), service.handler());
+                var caller = new SessionCaller(channel.caller(), watch.gate(), service.handler());
                 while (true) {
                     take(channel, caller, channel.read());
                 }
             } finally {
-                channel.caller().ifPresent(watch.gate()::disconnected);
+                watch.gate().disconnected(channel.caller());
             }
         } catch (NewcomerException e) {
             serve(e.connection());

@@ -26,9 +26,6 @@ final class PeerTimer implements AutoCloseable {
     private final FrameMemory memory;
     private final PeerGate gate;
 
-    /** Addresses of nodes that seem to run release 0.1, which closes connections that start with a handshake. */
-    private final Set<String> unnamed = ConcurrentHashMap.newKeySet();
-
     PeerTimer(String name, PeerGate gate) {
         this.gate = gate;
         this.memory = new FrameMemory(new BytePool("peer-messages", gate.messageBytesMax()));
@@ -50,25 +47,6 @@ final class PeerTimer implements AutoCloseable {
     /** Decides which peers are admitted. */
     PeerGate gate() {
         return gate;
-    }
-
-    /** Whether a peer has to be contacted with the protocol of release 0.1. */
-    boolean isUnnamed(String address) {
-        return gate.admitsUnnamed() && unnamed.contains(address);
-    }
-
-    /** A connection ended before the peer's handshake: it may run another release now. */
-    void handshakeFailed(String address, boolean wasNamed) {
-        if (wasNamed) {
-            unnamed.add(address);
-        } else {
-            unnamed.remove(address);
-        }
-    }
-
-    /** A node has completed the handshake, so it does not run release 0.1. */
-    void isNamed(String address) {
-        unnamed.remove(address);
     }
 
     void add(PeerChannel channel) {

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Identities of nodes in a cluster, and their ports. */
@@ -19,7 +18,7 @@ final class PeerFixture {
         }
 
         @Override
-        public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
+        public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException {
             throw new PeerNotReadyException("not ready");
         }
     };
@@ -32,7 +31,7 @@ final class PeerFixture {
         }
 
         @Override
-        public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) {
+        public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) {
             var answer = new byte[message.content().remaining()];
             message.content().get(answer);
             return CompletableFuture.completedFuture(answer);

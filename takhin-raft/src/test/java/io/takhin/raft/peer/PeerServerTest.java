@@ -13,12 +13,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.conf.RaftProperties;
@@ -32,13 +33,14 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages to a node with a Raft server, in their frames and in the form of release 0.1. */
+/** Messages to a node with a Raft server, in their frames and as Ratis client requests. */
 @Timeout(60)
 class PeerServerTest {
 
@@ -47,8 +49,8 @@ class PeerServerTest {
 
     private final CountDownLatch asked = new CountDownLatch(1);
     private final CountDownLatch mayAnswer = new CountDownLatch(1);
-    private final PeerClient old = new PeerClient(GATE);
-    private final PeerClient client = new PeerClient(new TypedGate());
+
+    private final PeerClient client = new PeerClient(GATE);
 
     @TempDir
     private Path directory;
@@ -62,33 +64,6 @@ class PeerServerTest {
         peer = new RaftMember(1, "127.0.0.1:" + port);
     }
 
-    private static final class TypedGate implements PeerGate {
-        @Override
-        public PeerIdentity self() {
-            return GATE.self();
-        }
-
-        @Override
-        public String checkCaller(PeerIdentity caller, int wanted) {
-            return "";
-        }
-
-        @Override
-        public String checkAnswer(PeerIdentity answering, RaftMember wanted) {
-            return "";
-        }
-
-        @Override
-        public void refused(PeerIdentity by, String reason) {
-            // The test sees the failure.
-        }
-
-        @Override
-        public boolean knowsTypedMessages() {
-            return true;
-        }
-    }
-
     private final class Answering implements PeerMessageHandler {
         @Override
         public boolean isPublic(ByteBuffer query) {
@@ -96,7 +71,7 @@ class PeerServerTest {
         }
 
         @Override
-        public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
+        public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException {
             if (!message.group().equals(GROUP)) {
                 throw new UnknownRaftGroupException("no group " + message.group());
             }
@@ -135,7 +110,7 @@ class PeerServerTest {
     void stop() throws IOException {
         mayAnswer.countDown();
         client.close();
-        old.close();
+
         server.close();
     }
 
@@ -155,7 +130,7 @@ class PeerServerTest {
         // Then
         for (var kind : PeerMessage.Kind.values()) {
             assertEquals(kind + " ann", text(client.send(peer, message(kind, GROUP))));
-            assertEquals(kind + " ann", text(old.send(peer, message(kind, GROUP))));
+            assertEquals(kind + " ann", text(sendAsClientRequest(peer, message(kind, GROUP))));
         }
     }
 
@@ -167,9 +142,9 @@ class PeerServerTest {
 
         // Then
         for (var kind : PeerMessage.Kind.values()) {
-            for (var sender : List.of(client, old)) {
+            for (var sender : senders()) {
                 var message = new PeerMessage(kind, GROUP, StandardCharsets.UTF_8.encode(large));
-                assertEquals(kind + " " + large, text(sender.send(peer, message)));
+                assertEquals(kind + " " + large, text(sender.apply(peer, message)));
             }
         }
     }
@@ -197,9 +172,9 @@ class PeerServerTest {
 
     @Test
     void reportsAnUnknownGroup() {
-        for (var sender : List.of(client, old)) {
+        for (var sender : senders()) {
             // When
-            var answer = sender.send(peer, message(PeerMessage.Kind.QUERY, new UUID(7, 8)));
+            var answer = sender.apply(peer, message(PeerMessage.Kind.QUERY, new UUID(7, 8)));
 
             // Then
             var failure = assertThrows(ExecutionException.class, answer::get);
@@ -259,6 +234,36 @@ class PeerServerTest {
                 }
                 new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
             }
+        }
+    }
+
+    private List<BiFunction<RaftMember, PeerMessage, CompletableFuture<byte[]>>> senders() {
+        return List.of(client::send, PeerServerTest::sendAsClientRequest);
+    }
+
+    /** Sends a message as a node of the previous release does before it knows the cluster's feature level. */
+    private static CompletableFuture<byte[]> sendAsClientRequest(RaftMember to, PeerMessage message) {
+        var code = new byte[] {(byte) (List.of(PeerMessage.Kind.values()).indexOf(message.kind()) + 1)};
+        var request = RaftClientRequest.newBuilder()
+                .setClientId(ClientId.randomId())
+                .setServerId(RatisForms.id(to))
+                .setGroupId(RaftGroupId.valueOf(message.group()))
+                .setCallId(1)
+                .setMessage(Message.valueOf(ByteString.copyFrom(code).concat(ByteString.copyFrom(message.content()))))
+                .setType(RaftClientRequest.staleReadRequestType(-1))
+                .build();
+        try (var watch = new PeerTimer("test-watch", GATE);
+                var connection = PeerConnection.open(to, "test", watch)) {
+            var reply = connection
+                    .call(
+                            PeerFrameType.MESSAGE,
+                            ClientProtoUtils.toRaftClientRequestProto(request),
+                            RaftClientReplyProto.parser())
+                    .join();
+            return CompletableFuture.completedFuture(
+                    reply.getMessage().getContent().toByteArray());
+        } catch (IOException | CompletionException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 }

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class SessionCallerTest {
 
     private final PeerGate gate = PeerGate.open(PeerFixture.member(1));
-    private final SessionCaller member = new SessionCaller.Named(PeerFixture.member(2), gate, PeerFixture.SILENT);
+    private final SessionCaller member = new SessionCaller(PeerFixture.member(2), gate, PeerFixture.SILENT);
     private final SessionCaller stranger =
-            new SessionCaller.Named(PeerIdentity.joining(2, "127.0.0.1:1"), gate, PeerFixture.SILENT);
+            new SessionCaller(PeerIdentity.joining(2, "127.0.0.1:1"), gate, PeerFixture.SILENT);
 
     @Test
     void aMemberSpeaksForItselfOnly() {

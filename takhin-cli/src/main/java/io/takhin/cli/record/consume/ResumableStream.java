@@ -132,9 +132,7 @@ final class ResumableStream implements AutoCloseable {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
-                if (e.error().code() == ErrorCode.USAGE) {
-                    throw lost; // the node is of an older release, which can't continue a stream
-                }
+
                 if (!isLost(e) || (System.nanoTime() - endNs >= 0 && leftNs.getAsLong() > 0)) {
                     throw e;
                 }

@@ -33,8 +33,7 @@ public record ClusterInfo(
 
     /** Copies the lists. */
     public ClusterInfo {
-        // Release 0.1 has level 1 and does not report it.
-        featureLevel = Math.max(1, featureLevel);
+
         nodes = List.copyOf(nodes);
         configs = List.copyOf(configs);
     }

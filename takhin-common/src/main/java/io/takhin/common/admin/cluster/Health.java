@@ -19,8 +19,7 @@ public record Health(
 
     /** Copies the lists. */
     public Health {
-        // Release 0.1 has level 1 and does not report it.
-        featureLevel = Math.max(1, featureLevel);
+
         reasons = List.copyOf(reasons);
         nodes = List.copyOf(nodes);
     }

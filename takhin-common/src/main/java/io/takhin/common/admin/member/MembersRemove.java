@@ -15,7 +15,7 @@ public final class MembersRemove {
             @Doc("Whether to remove it even if the remaining live voters are no quorum.")
             boolean unsafeAllowQuorumLoss,
 
-            @Doc("Whether to succeed if the node is not a member; release 0.1 refuses this member.") @Nullable
+            @Doc("Whether to succeed if the node is not a member.") @Nullable
             Boolean ifExists,
 
             @Doc("Whether to check the request without changing anything.")

@@ -5,7 +5,6 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Method topic.list. */
 public final class TopicList {
@@ -19,16 +18,15 @@ public final class TopicList {
     /**
      * The topics, by name.
      *
-     * @param incomplete whether there are others; null from older releases. False is sent as well, because a client
-     *     needs annotations, which are slow, to accept an absent component
+     * @param incomplete whether there are others
      */
     @Doc("The topics, by name.")
     public record Reply(
             @Doc("The topics that the caller may see, by name.")
             List<TopicSummary> topics,
 
-            @Doc("Whether there are topics that the caller may not see; absent in replies of older releases.") @Nullable
-            Boolean incomplete) {
+            @Doc("Whether there are topics that the caller may not see.")
+            boolean incomplete) {
 
         public Reply(List<TopicSummary> topics) {
             this(topics, false);
@@ -47,7 +45,7 @@ public final class TopicList {
          * @throws TakhinException with UNAUTHORIZED if the caller may not see all topics
          */
         public List<TopicSummary> all(String purpose) {
-            if (incomplete != null && incomplete) {
+            if (incomplete) {
                 throw TakhinException.of(
                                 ErrorCode.UNAUTHORIZED, purpose + " needs all topics, and you may not see some of them")
                         .withHint("use a login that may describe and read all topics");

@@ -46,10 +46,11 @@ public final class ClusterFormatter {
     }
 
     /**
-     * Whether the cluster has no content, so that its first feature level may be undecided: a former leader can fail.
+     * Whether the cluster's first feature level is undecided. A former leader may have failed after the cluster got its
+     * id.
      */
     private static boolean isNew(MetadataImage image) {
-        return image.featureLevel() == FeatureLevel.FIRST && image.topics().isEmpty();
+        return image.featureLevel() == FeatureLevel.UNSET;
     }
 
     /** Repeats the command of {@link #format} if it failed and this node is still the leader. */

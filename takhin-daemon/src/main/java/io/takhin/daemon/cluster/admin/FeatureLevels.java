@@ -54,8 +54,8 @@ final class FeatureLevels {
     }
 
     /**
-     * Sets a new cluster to the highest level that all members support, once all have reported theirs. Blocks until it
-     * is decided.
+     * Sets a new cluster to the highest level that all members support, once all have reported theirs. Members that
+     * have not reported within five seconds are not considered. Blocks until it is decided.
      */
     void raiseFirst() {
         if (formingNanos != 0 && groups.image().dataGroups() > 0 && raising.compareAndSet(false, true)) {
@@ -68,13 +68,16 @@ final class FeatureLevels {
     }
 
     private void raiseFirstNow() {
-        int level = nodes().stream().mapToInt(NodeRelease::featureLevel).min().orElse(0);
+        boolean waits = isForming();
+        int level = nodes().stream()
+                .mapToInt(NodeRelease::featureLevel)
+                .filter(reported -> waits || reported > 0)
+                .min()
+                .orElse(0);
         if (level > groups.image().featureLevel()) {
             metadata.propose(new MetadataCommand.RaiseFeatureLevel(level, version));
-            if (level >= FeatureLevel.PLACEMENT) {
-                // Only new clusters distribute their replicas automatically.
-                metadata.propose(new MetadataCommand.Balance(true, metadata.voters()));
-            }
+            // Only new clusters distribute their replicas automatically.
+            metadata.propose(new MetadataCommand.Balance(true, metadata.voters()));
             var _ = raiseDataGroups(level).whenComplete((_, _) -> endForming(level));
         }
         endForming(level);
@@ -137,8 +140,8 @@ final class FeatureLevels {
         }
         return monitor.status(node.id())
                 .filter(_ -> monitor.alive(node.id()))
-                .map(status ->
-                        new NodeRelease(id, status.version(), status.levels().newest()))
+                .map(status -> new NodeRelease(
+                        id, status.version(), status.featureLevels().newest()))
                 .orElseGet(() -> new NodeRelease(id, "", 0));
     }
 }

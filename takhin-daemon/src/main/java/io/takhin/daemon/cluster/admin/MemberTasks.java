@@ -148,6 +148,7 @@ public final class MemberTasks {
     /** Starts the tasks. Most have an effect only while this node leads a Raft group. */
     public void start(Schedule schedule) {
         schedule.onChange("raise the first feature level", levels::raiseFirst);
+        schedule.every(Duration.ofSeconds(1), "raise the first feature level without all members", levels::raiseFirst);
         schedule.onChange("continue membership change", () -> {
             addresses.update();
             driver.drive();

@@ -40,7 +40,6 @@ public final class DataGroup implements ClusterMachine {
     private final Replicas replicas;
     private final Signals signals;
     private final FaultHandler faults;
-    private final DataMachine machine;
     private final ReplicaCopies copies;
     private final SnapshotInstaller installer;
     private volatile DataGroupImage image;
@@ -55,7 +54,6 @@ public final class DataGroup implements ClusterMachine {
         this.copies = replicas.copies();
         this.signals = signals;
         this.faults = faults;
-        this.machine = new DataMachine(replicas.store()::segmentBytes);
         this.image = DataGroupImage.empty(group);
         this.snapshotted = image;
         this.installer = new SnapshotInstaller(this::image, next -> image = next, replicas, signals);
@@ -89,7 +87,7 @@ public final class DataGroup implements ClusterMachine {
     public Optional<Rejection> problem(ByteBuffer entry) {
         try {
             return Optional.ofNullable(
-                            machine.apply(image, 0, 0, entry.duplicate()).fault())
+                            DataMachine.apply(image, 0, 0, entry.duplicate()).fault())
                     .map(fault -> new Rejection(
                             Reason.INVALID_REQUEST, "not an entry of a data group: " + fault.getMessage()));
         } catch (UnsupportedLevelException e) {
@@ -99,7 +97,7 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public byte[] apply(long term, long index, ByteBuffer entry) {
-        var applied = machine.apply(image, term, index, entry);
+        var applied = DataMachine.apply(image, term, index, entry);
         if (applied.fault() != null) {
             faults.entrySkipped("data-" + image.group(), index, applied.fault());
         }
@@ -265,7 +263,7 @@ public final class DataGroup implements ClusterMachine {
             var bySize = offline.stream().collect(Collectors.partitioningBy(id -> records(now, id) > SMALL_RECORDS));
             for (var batch : List.of(bySize.get(false), bySize.get(true))) {
                 if (!batch.isEmpty()) {
-                    new ReplicaRecovery(this::image, replicas, copies, machine, history, emptied, faults).run(batch);
+                    new ReplicaRecovery(this::image, replicas, copies, history, emptied, faults).run(batch);
                 }
             }
         }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,8 +88,8 @@ public sealed interface ReplicaQuery {
          *
          * @throws IOException if another node asks it
          */
-        public Admit from(Optional<PeerIdentity> sender) throws IOException {
-            if (sender.filter(peer -> peer.nodeId() != nodeId).isPresent()) {
+        public Admit from(PeerIdentity sender) throws IOException {
+            if (sender.nodeId() != nodeId) {
                 throw new IOException("another node asks whether node " + nodeId + " may take part");
             }
             return this;

@@ -2,7 +2,6 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
@@ -32,7 +31,6 @@ final class ReplicaRecovery {
     private final Supplier<DataGroupImage> newest;
     private final Replicas replicas;
     private final ReplicaCopies copies;
-    private final DataMachine machine;
     private final RaftGroupMachine.History history;
     private final Set<PartitionId> emptied;
     private final FaultHandler faults;
@@ -48,7 +46,6 @@ final class ReplicaRecovery {
             Supplier<DataGroupImage> newest,
             Replicas replicas,
             ReplicaCopies copies,
-            DataMachine machine,
             RaftGroupMachine.History history,
             Set<PartitionId> emptied,
             FaultHandler faults) {
@@ -57,7 +54,6 @@ final class ReplicaRecovery {
         this.newest = newest;
         this.replicas = replicas;
         this.copies = copies;
-        this.machine = machine;
         this.history = history;
         this.image = DataGroupImage.empty(newest.get().group());
     }
@@ -159,9 +155,7 @@ final class ReplicaRecovery {
                 if (newest.get().has(log.id())) {
                     source.requirePresent();
                 }
-                // Release 0.1 would take an incomplete copy for a complete one.
-                boolean whole = log.mayHaveGaps() && image.featureLevel() > FeatureLevel.FIRST;
-                if (whole && !emptied.contains(log.id())) {
+                if (log.mayHaveGaps() && !emptied.contains(log.id())) {
                     noteIncomplete(log.id());
                     source.empty(log, state);
                     emptied.add(log.id());
@@ -197,7 +191,7 @@ final class ReplicaRecovery {
             return;
         }
         var applied =
-                machine.apply(image, entry.get().term(), index, entry.get().bytes());
+                DataMachine.apply(image, entry.get().term(), index, entry.get().bytes());
         image = applied.image();
         for (var effect : applied.effects()) {
             switch (effect) {

@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -48,8 +47,8 @@ final class SnapshotInstaller {
         var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
         // An earlier run may have left records of a partition that is new here; they were not recovered.
         own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
-        // Release 0.1 would take an incomplete copy for a complete one.
-        if (!resumed && target.featureLevel() > FeatureLevel.FIRST) {
+
+        if (!resumed) {
             own.stream()
                     .filter(known::has)
                     .forEach(id -> replicas.run(id, log -> refuseOutdated(log, target.partition(id), ageMs)));

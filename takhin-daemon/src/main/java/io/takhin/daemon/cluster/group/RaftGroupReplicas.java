@@ -5,6 +5,7 @@ import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.ClusterMachine;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.DeletedTopics;
+import io.takhin.daemon.cluster.apply.LaterCommands;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
@@ -95,13 +96,14 @@ public final class RaftGroupReplicas {
         } else {
             metadata.machine().clear();
         }
+        var later = LaterCommands.read(metadata.machine().newest(), metadataLog);
         var snapshots = new LinkedHashMap<DataGroup, DataSnapshot>();
         for (var group : data) {
             group.snapshotter()
                     .open()
                     .ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
         }
-        replicas.expect(DeletedTopics.of(metadata.machine().newest(), metadataLog));
+        replicas.expect(DeletedTopics.of(metadata.machine().newest(), later));
         replicas.open(snapshots.values().stream().map(DataSnapshot::image).toList(), progress);
         snapshots.forEach(DataGroup::load);
     }

@@ -93,7 +93,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
     }
 
     private Verdict await(PeerPort port, CompletableFuture<?> closed, Consumer<String> waitsFor) throws IOException {
-        var gate = PeerGate.open(PeerIdentity.joining(identity.nodeId(), options.raft()), options.tls(), false);
+        var gate = PeerGate.open(PeerIdentity.joining(identity.nodeId(), options.raft()), options.tls());
         port.serve(gate, this);
         try (var peers = new Peers(gate)) {
             others.forEach((id, address) -> Thread.ofVirtual()
@@ -156,7 +156,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
 
     /** Admits other initial voters; after this object's end, the node's next handler does. */
     @Override
-    public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
+    public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException {
         if (ReplicaQuery.read(message, RecordJson.Unknown.IGNORE) instanceof ReplicaQuery.Admit admit) {
             return CompletableFuture.completedFuture(RecordJson.toBytes(admit(admit.from(from))));
         }

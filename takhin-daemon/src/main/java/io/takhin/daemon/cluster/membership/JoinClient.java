@@ -132,13 +132,14 @@ public record JoinClient(
                             + ", which is incompatible with this cluster");
         }
         int level = featureLevel.getAsInt();
-        if (level < status.levels().oldest() || level > status.levels().newest()) {
+        if (level < status.featureLevels().oldest()
+                || level > status.featureLevels().newest()) {
             throw new TakhinException(AdminError.of(
                             ErrorCode.REFUSED,
                             "node " + node.id() + " runs version " + status.version()
                                     + ", which supports feature levels "
-                                    + status.levels().oldest() + " to "
-                                    + status.levels().newest() + ", but the cluster is at " + level)
+                                    + status.featureLevels().oldest() + " to "
+                                    + status.featureLevels().newest() + ", but the cluster is at " + level)
                     .withHint("install the cluster's release on it"));
         }
     }

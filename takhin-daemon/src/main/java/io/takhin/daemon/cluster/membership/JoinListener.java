@@ -14,7 +14,6 @@ import io.takhin.raft.peer.UnknownRaftGroupException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -72,7 +71,7 @@ public final class JoinListener implements PeerMessageHandler {
     }
 
     @Override
-    public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
+    public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException {
         if (!message.group().equals(GROUP)) {
             throw new UnknownRaftGroupException("this node does not belong to a cluster yet");
         }

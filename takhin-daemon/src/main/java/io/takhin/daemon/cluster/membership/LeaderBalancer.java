@@ -80,7 +80,7 @@ public final class LeaderBalancer {
             if (leaves) {
                 successor(group).ifPresent(to -> move(group, to));
             } else if (!own.hasAllReplicas()) {
-                successor(group).filter(this::keeps).ifPresent(to -> move(group, to));
+                successor(group).filter(monitor::hasAllReplicas).ifPresent(to -> move(group, to));
             } else if (!held && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
                 preferred(group)
                         .filter(to ->
@@ -149,14 +149,6 @@ public final class LeaderBalancer {
         var complete = others.stream().filter(id -> isComplete(id, group)).toList();
         var best = complete.isEmpty() ? others : complete;
         return preferred(group).filter(best::contains).or(() -> chosen(group, best));
-    }
-
-    /** Whether a node is a better leader than this one, and does not return the group as release 0.1 would. */
-    private boolean keeps(int to) {
-        return monitor.hasAllReplicas(to)
-                && monitor.status(to)
-                        .map(status -> status.featureLevels() != null)
-                        .orElse(false);
     }
 
     /** Distributes the groups evenly over some nodes. */

@@ -156,9 +156,7 @@ final class MemberProcesses {
         return known == null ? Map.of() : known.committed;
     }
 
-    /**
-     * Whether the current process of a member said that it can lead. True for nodes of release 0.1 without identity.
-     */
+    /** Whether the current process of a member said that it can lead. True until it has connected. */
     boolean canLead(int nodeId) {
         var known = processes.get(nodeId);
         return known == null || known.canLead;

@@ -78,14 +78,12 @@ public record MemberViews(
                 lag(id, statuses),
                 metadata.control().drained().contains(id),
                 reported.map(NodeStatus::version).orElse(""),
-                reported.map(status -> status.levels().newest()).orElse(0),
+                reported.map(status -> status.featureLevels().newest()).orElse(0),
                 member.raft(),
                 reported.map(NodeStatus::kafka).orElse(""),
                 reported.map(NodeStatus::admin).orElse(""),
-                reported.map(NodeStatus::rackName)
-                        .filter(rack -> !rack.isEmpty())
-                        .orElse(null),
-                reported.map(NodeStatus::kafkaListeners).orElse(Map.of()),
+                reported.map(NodeStatus::rack).filter(rack -> !rack.isEmpty()).orElse(null),
+                reported.map(NodeStatus::listeners).orElse(Map.of()),
                 locations.hostedBy(id),
                 locations.storedBytes(id),
                 locations.copyingBytes(id).stream().boxed().findFirst().orElse(null));

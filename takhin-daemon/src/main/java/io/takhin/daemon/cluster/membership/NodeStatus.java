@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
  * @param admin its address for admin clients, empty without a listener
  * @param version its version, for users
  * @param protocol the version of its peer protocol, which is the same on all nodes of a cluster
- * @param start a random id of its process, empty while it waits to be added and from release 0.1
- * @param condition its condition, good from release 0.1
+ * @param start a random id of its process, empty while it waits to be added
+ * @param condition its condition
  * @param committed the commit index it knows, by group
  * @param clusterId its cluster, empty while it waits to be added to one
  * @param configuration the members it knows
  * @param lastChange the id of the last completed membership change
  * @param lastFailed whether that change was rolled back
  * @param led the groups it leads
- * @param capacity the number of partitions it can host, null from older versions
- * @param featureLevels the feature levels that it supports, null for the first one only
- * @param listeners addresses of additional Kafka listeners by name, null from versions that support only one
- * @param rack its rack or zone, null from older versions
+ * @param capacity the number of partitions it can host, null while it waits to be added
+ * @param featureLevels the feature levels that it supports
+ * @param listeners addresses of additional Kafka listeners by name
+ * @param rack its rack or zone, empty if it has none
  * @param placed the version of the placement that it has carried out, for each data group that it has a replica of by
- *     name; null without placements and from older versions
+ *     name; null without placements
  * @param complete the index up to which it has applied each data group that lacks no records on this node, by name;
- *     null from older versions
- * @param spareBytes the free space on its disk beyond the reserve, null from older versions
+ *     null while it waits to be added
+ * @param spareBytes the free space on its disk beyond the reserve, null while it waits to be added
  */
 public record NodeStatus(
         int nodeId,
@@ -40,8 +40,8 @@ public record NodeStatus(
         String admin,
         String version,
         int protocol,
-        @Nullable String start,
-        @Nullable NodeCondition condition,
+        String start,
+        NodeCondition condition,
         Map<String, Long> committed,
         String clusterId,
         Configuration configuration,
@@ -49,9 +49,9 @@ public record NodeStatus(
         boolean lastFailed,
         List<Led> led,
         @Nullable PartitionCapacity capacity,
-        @Nullable Levels featureLevels,
-        @Nullable Map<String, String> listeners,
-        @Nullable String rack,
+        Levels featureLevels,
+        Map<String, String> listeners,
+        String rack,
         @Nullable Map<String, Long> placed,
         @Nullable Map<String, Long> complete,
         @Nullable Long spareBytes) {
@@ -81,31 +81,11 @@ public record NodeStatus(
                 null);
     }
 
-    @Override
-    public String start() {
-        return start == null ? "" : start;
-    }
-
-    @Override
-    public NodeCondition condition() {
-        return condition == null ? NodeCondition.GOOD : condition;
-    }
-
     /** The feature levels that a release supports. */
     public record Levels(int oldest, int newest) {
 
         /** The feature levels of this release. */
-        public static final Levels OWN = new Levels(FeatureLevel.FIRST, FeatureLevel.NEWEST);
-    }
-
-    /** The feature levels that the node supports. */
-    public Levels levels() {
-        return featureLevels == null ? new Levels(FeatureLevel.FIRST, FeatureLevel.FIRST) : featureLevels;
-    }
-
-    /** Addresses of its additional Kafka listeners, by name. */
-    public Map<String, String> kafkaListeners() {
-        return listeners == null ? Map.of() : listeners;
+        public static final Levels OWN = new Levels(FeatureLevel.OLDEST, FeatureLevel.NEWEST);
     }
 
     /** Whether the node has carried out this version of the placement of a data group. */
@@ -121,11 +101,6 @@ public record NodeStatus(
     /** The last entry of a data group that it has applied, -1 if it lacks records. */
     long applied(String group) {
         return complete == null ? -1 : complete.getOrDefault(group, -1L);
-    }
-
-    /** Its rack or zone, empty if it has none. */
-    public String rackName() {
-        return rack == null ? "" : rack;
     }
 
     /** The protocol version of this release. */
@@ -169,9 +144,9 @@ public record NodeStatus(
      * @param group its name
      * @param lastIndex the index of its last log entry
      * @param followers the progress of each follower, including nodes that are catching up to join
-     * @param term its term, null from older versions
-     * @param configuration its voters, null while a configuration is not committed yet and from older versions
-     * @param sizeBytes the size of the records of its partitions, null from older versions
+     * @param term its term
+     * @param configuration its voters, null while a configuration is not committed yet
+     * @param sizeBytes the size of the records of its partitions, null for the metadata group
      */
     public record Led(
             String group,

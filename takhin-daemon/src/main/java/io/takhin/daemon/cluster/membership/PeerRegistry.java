@@ -8,7 +8,6 @@ import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.port.PeerLink;
 import io.takhin.raft.RaftMember;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -65,7 +63,6 @@ public final class PeerRegistry implements PeerGate {
     private volatile boolean canLead;
     private volatile Supplier<Map<String, Long>> lastEntries = Map::of;
     private volatile BooleanSupplier incomplete = () -> false;
-    private volatile IntSupplier featureLevel = () -> FeatureLevel.NEWEST;
 
     /** The registry of the node that owns a directory. */
     public PeerRegistry(
@@ -95,21 +92,6 @@ public final class PeerRegistry implements PeerGate {
     @Override
     public void newcomer(SSLSocket connection) throws IOException {
         newcomers.serve(connection);
-    }
-
-    /** Sets the source of the cluster's feature level, which decides how this node speaks with others. */
-    public void featureLevel(IntSupplier newFeatureLevel) {
-        featureLevel = newFeatureLevel;
-    }
-
-    @Override
-    public boolean admitsUnnamed() {
-        return !tls.required() && featureLevel.getAsInt() == FeatureLevel.FIRST;
-    }
-
-    @Override
-    public boolean knowsTypedMessages() {
-        return featureLevel.getAsInt() >= FeatureLevel.TYPED_MESSAGES;
     }
 
     @Override

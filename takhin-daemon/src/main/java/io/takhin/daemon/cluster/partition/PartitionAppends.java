@@ -58,7 +58,7 @@ public final class PartitionAppends {
                                         : append(id, open, request))
                         : forward(
                                 new AppendEntry.Item(id, request.origin(), request.batches()),
-                                FeatureLevel.APPEND_ORIGINS,
+                                FeatureLevel.OLDEST,
                                 elsewhere.client(assigned.number())));
     }
 

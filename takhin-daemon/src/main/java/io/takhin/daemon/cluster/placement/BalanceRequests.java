@@ -1,12 +1,10 @@
 package io.takhin.daemon.cluster.placement;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -26,13 +24,7 @@ public record BalanceRequests(PlacementDriver driver, MetadataClient metadata, l
     /** Starts or stops it; in a dry run shows only what would move. */
     public ClusterBalance.Reply balance(ClusterBalance.Request request, Duration timeout) {
         metadata.refresh(timeout);
-        if (metadata.image().featureLevel() < FeatureLevel.PLACEMENT) {
-            throw new TakhinException(AdminError.of(
-                            ErrorCode.REFUSED,
-                            "the cluster is at feature level "
-                                    + metadata.image().featureLevel() + ", and this needs " + FeatureLevel.PLACEMENT)
-                    .withHint("upgrade all nodes, then run takhin cluster upgrade"));
-        }
+
         var command = new MetadataCommand.Balance(!request.stop(), metadata.voters());
         if (!request.dryRun()) {
             metadata.command(command, timeout);

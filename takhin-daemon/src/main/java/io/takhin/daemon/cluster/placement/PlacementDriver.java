@@ -129,7 +129,7 @@ public final class PlacementDriver {
         var status = id == groups.metadata().nodeId() ? Optional.of(own.get()) : monitor.status(id);
         return new PlacementNode(
                 voter,
-                status.map(NodeStatus::rackName).orElse(""),
+                status.map(NodeStatus::rack).orElse(""),
                 control.isEmptied(id) ? State.EMPTIED : state(id),
                 status.map(NodeStatus::spareBytes).orElse(0L));
     }

@@ -49,6 +49,8 @@ public record Regrouper(DataGroups groups) {
                         .map(topic ->
                                 new DataSnapshot.Topic(regrouping.regrouped(topic), metadataIndex, state.partitions())))
                 .toList();
+        // A new data group has no feature level yet, and must not continue the partitions at a lower one.
+        groups.command(regrouping.to(), new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
         var reply = groups.command(regrouping.to(), new DataCommand.Adopt(adopted));
         // The first group forgets the partitions afterwards, and a node discards logs that no snapshot names.
         groups.awaitSnapshot(regrouping.to(), reply.index());

@@ -34,7 +34,7 @@ public final class MetadataImage {
 
     /** The image before the first command. */
     public static final MetadataImage EMPTY = new MetadataImage(
-            FeatureLevel.FIRST,
+            FeatureLevel.UNSET,
             "",
             0,
             0,
@@ -234,7 +234,7 @@ public final class MetadataImage {
     /** The events that create this image from {@link #EMPTY}; the content of a snapshot. */
     public List<MetadataEvent> asEvents() {
         var events = new ArrayList<MetadataEvent>(topics.size() + 4);
-        if (featureLevel > FeatureLevel.FIRST) {
+        if (featureLevel > FeatureLevel.UNSET) {
             events.add(new FeatureLevelRaised(featureLevel));
         }
         if (dataGroups > 0) {

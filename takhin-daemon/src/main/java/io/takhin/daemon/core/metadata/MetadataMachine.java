@@ -79,12 +79,11 @@ public final class MetadataMachine {
      * @throws UnsupportedLevelException if the command raises the level above what this release supports
      */
     public static Decision decide(MetadataImage image, MetadataCommand command) {
-        int needed = FeatureLevel.of(command);
-        if (needed > image.featureLevel()) {
+        if (!FeatureLevel.allows(image.featureLevel(), command)) {
             return Decision.reject(
                     INVALID_REQUEST,
-                    "this needs feature level " + needed + ", but the cluster is at " + image.featureLevel()
-                            + ": raise it with takhin cluster upgrade");
+                    "this needs feature level " + FeatureLevel.of(command) + ", but the cluster is at "
+                            + image.featureLevel() + ": raise it with takhin cluster upgrade");
         }
         return switch (command) {
             case RaiseFeatureLevel(var level, var release) -> raise(image, FeatureLevel.supported(level, release));
@@ -220,8 +219,7 @@ public final class MetadataMachine {
     }
 
     private static Decision changeSecurity(MetadataImage image, ChangeSecurity command) {
-        return switch (SecurityMachine.decide(
-                image.security(), command.change(), command.secret(), image.featureLevel())) {
+        return switch (SecurityMachine.decide(image.security(), command.change(), command.secret())) {
             case Outcome.Done<SecurityState>(var next) ->
                 next.equals(image.security()) ? Decision.accept() : Decision.accept(new SecurityReplaced(next));
             case Outcome.Rejected<SecurityState>(var rejection) -> new Decision.Rejected(rejection);

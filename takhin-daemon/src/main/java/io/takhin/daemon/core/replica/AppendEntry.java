@@ -57,7 +57,8 @@ public record AppendEntry(long nowMs, List<Item> items) {
         for (var item : items) {
             size += ITEM_BYTES + item.batches.remaining();
         }
-        boolean clientsOnly = featureLevel < FeatureLevel.APPEND_ORIGINS
+        // Replicas of the previous release skip the other kind until the data group has learnt its level.
+        boolean clientsOnly = featureLevel == FeatureLevel.UNSET
                 || items.stream().allMatch(item -> item.origin == AppendOrigin.CLIENT);
         var bytes = ByteBuffer.allocate(size);
         bytes.put(clientsOnly ? CLIENTS : ALL_ORIGINS).putLong(nowMs).putInt(items.size());

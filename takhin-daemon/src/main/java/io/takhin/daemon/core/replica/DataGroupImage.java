@@ -49,7 +49,7 @@ public final class DataGroupImage {
 
     /** The image of a data group before its first entry. */
     public static DataGroupImage empty(int group) {
-        return new DataGroupImage(group, FeatureLevel.FIRST, HashTreePMap.empty(), HashTreePMap.empty(), 0);
+        return new DataGroupImage(group, FeatureLevel.UNSET, HashTreePMap.empty(), HashTreePMap.empty(), 0);
     }
 
     /** The number of the data group. */

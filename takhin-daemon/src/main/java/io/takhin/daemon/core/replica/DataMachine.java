@@ -7,12 +7,10 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Producers.Plan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +22,7 @@ public final class DataMachine {
     /** First byte of a command; JSON follows. */
     public static final byte COMMAND = 2;
 
-    private final ToIntFunction<TopicState> batchBytesMax;
-
-    /**
-     * Creates a machine.
-     *
-     * @param batchBytesMax returns the segment.bytes of a topic on this node, used before
-     *     {@link FeatureLevel#BATCHES_OF_ANY_SIZE}
-     */
-    public DataMachine(ToIntFunction<TopicState> batchBytesMax) {
-        this.batchBytesMax = batchBytesMax;
-    }
+    private DataMachine() {}
 
     /**
      * The result of an entry.
@@ -61,7 +49,7 @@ public final class DataMachine {
     }
 
     /** Decides an entry, from the buffer's position on. */
-    public Applied apply(DataGroupImage image, long term, long index, ByteBuffer entry) {
+    public static Applied apply(DataGroupImage image, long term, long index, ByteBuffer entry) {
         try {
             return decide(image, term, index, entry);
         } catch (UnsupportedLevelException e) {
@@ -72,16 +60,11 @@ public final class DataMachine {
         }
     }
 
-    private Applied decide(DataGroupImage image, long term, long index, ByteBuffer entry) {
+    private static Applied decide(DataGroupImage image, long term, long index, ByteBuffer entry) {
         byte kind = entry.get();
         return switch (kind) {
-            case AppendEntry.CLIENTS -> append(image, Math.toIntExact(term), AppendEntry.read(kind, entry));
-            case AppendEntry.ALL_ORIGINS -> {
-                if (image.featureLevel() < FeatureLevel.APPEND_ORIGINS) {
-                    throw new IllegalArgumentException("the cluster's feature level does not have this kind of entry");
-                }
-                yield append(image, Math.toIntExact(term), AppendEntry.read(kind, entry));
-            }
+            case AppendEntry.CLIENTS, AppendEntry.ALL_ORIGINS ->
+                append(image, Math.toIntExact(term), AppendEntry.read(kind, entry));
             case COMMAND -> {
                 var json = new byte[entry.remaining()];
                 entry.get(json);
@@ -91,7 +74,7 @@ public final class DataMachine {
         };
     }
 
-    private Applied append(DataGroupImage image, int leaderEpoch, AppendEntry entry) {
+    private static Applied append(DataGroupImage image, int leaderEpoch, AppendEntry entry) {
         var next = image;
         var effects = new ArrayList<LogEffect>(entry.items().size());
         var partitions = new ArrayList<PartitionId>(entry.items().size());
@@ -123,7 +106,7 @@ public final class DataMachine {
         return new Applied(next, effects, new Reply.Appends(partitions, outcomes), null);
     }
 
-    private @Nullable Rejection refusal(
+    private static @Nullable Rejection refusal(
             DataGroupImage image, PartitionId partition, ByteBuffer batches, List<BatchHeader> headers) {
         if (!image.has(partition)) {
             return new Rejection(Reason.UNKNOWN_PARTITION, "partition " + partition + " is not open");
@@ -131,17 +114,8 @@ public final class DataMachine {
         if (image.partition(partition).released()) {
             return new Rejection(Reason.NOT_LEADER, "partition " + partition + " moves to another data group");
         }
-        int bytesMax = image.featureLevel() >= FeatureLevel.BATCHES_OF_ANY_SIZE
-                ? Integer.MAX_VALUE
-                : batchBytesMax.applyAsInt(
-                        image.topic(partition.topicId()).orElseThrow().topic());
+
         for (var header : headers) {
-            if (header.sizeBytes() > bytesMax) {
-                return new Rejection(
-                        Reason.RECORD_TOO_LARGE,
-                        "a batch of " + header.sizeBytes() + " bytes is larger than the topic's segment.bytes, "
-                                + bytesMax);
-            }
             if (!header.isValid(batches)) {
                 return new Rejection(Reason.CORRUPT_BATCH, "a batch has an invalid checksum or format");
             }

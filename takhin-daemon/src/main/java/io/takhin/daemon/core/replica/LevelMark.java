@@ -15,12 +15,12 @@ public record LevelMark(@Nullable Integer featureLevel) {
 
     /** The JSON form of a level. */
     public static @Nullable Integer of(int level) {
-        return level == FeatureLevel.FIRST ? null : level;
+        return level == FeatureLevel.UNSET ? null : level;
     }
 
     /** The level for a JSON form. */
     public static int of(@Nullable Integer written) {
-        return written == null ? FeatureLevel.FIRST : written;
+        return written == null ? FeatureLevel.UNSET : written;
     }
 
     /**

@@ -6,7 +6,6 @@ import static io.takhin.daemon.core.Rejection.Reason.UNKNOWN_USER;
 
 import io.takhin.common.config.Limit;
 import io.takhin.common.security.Acl;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.security.SecurityChange.AddJoinToken;
 import io.takhin.daemon.core.security.SecurityChange.AddToken;
@@ -63,16 +62,13 @@ public final class SecurityMachine {
      * The state after a change, or a rejection.
      *
      * @param secret used if the state has no secret yet
-     * @param featureLevel the cluster's feature level, which determines the rules
      */
-    public static Outcome<SecurityState> decide(
-            SecurityState state, SecurityChange change, String secret, int featureLevel) {
-        boolean limitsTokens = featureLevel >= FeatureLevel.TOKENS_OF_USERS;
+    public static Outcome<SecurityState> decide(SecurityState state, SecurityChange change, String secret) {
         var next = switch (change) {
-            case AlterUser alter -> alter(state, alter, limitsTokens);
+            case AlterUser alter -> alter(state, alter);
             case DeleteUser(var user) -> delete(state, user);
             case AlterAcls alter -> alter(state, alter);
-            case AddToken(var id, var token) -> add(state, id, token, limitsTokens);
+            case AddToken(var id, var token) -> add(state, id, token);
             case RevokeToken(var id) -> revoke(state, id);
             case InstallAuthority(var authority) -> install(state, authority);
             case RequireNodeTls required -> requireNodeTls(state);
@@ -84,7 +80,7 @@ public final class SecurityMachine {
         return next.map(changed -> changed.secret().isEmpty() ? changed.withSecret(secret) : changed);
     }
 
-    private static Outcome<SecurityState> alter(SecurityState state, AlterUser alter, boolean endsTokens) {
+    private static Outcome<SecurityState> alter(SecurityState state, AlterUser alter) {
         var problem = problem(alter);
         if (problem.isPresent()) {
             return Outcome.reject(INVALID_REQUEST, problem.get());
@@ -98,7 +94,7 @@ public final class SecurityMachine {
         if (keys.isEmpty()) {
             return delete(state, alter.user());
         }
-        boolean tokensEnd = endsTokens && !alter.set().isEmpty() && !Boolean.TRUE.equals(alter.keepTokens());
+        boolean tokensEnd = !alter.set().isEmpty() && !Boolean.TRUE.equals(alter.keepTokens());
         var next = (tokensEnd ? withoutTokens(state, alter.user()) : state).withUser(alter.user(), keys);
         if (next.users().size() > USERS_MAX) {
             return Outcome.reject(INVALID_REQUEST, "a cluster has at most " + USERS_MAX + " users");
@@ -139,7 +135,7 @@ public final class SecurityMachine {
         return state.withTokens(tokens);
     }
 
-    private static Outcome<SecurityState> add(SecurityState state, String id, AccessToken token, boolean limitsUsers) {
+    private static Outcome<SecurityState> add(SecurityState state, String id, AccessToken token) {
         if (!state.users().containsKey(token.user())) {
             return unknown(token.user());
         }
@@ -148,9 +144,7 @@ public final class SecurityMachine {
         if (tokens.size() >= TOKENS_MAX) {
             tokens.values().removeIf(old -> old.expiresAtMs() <= token.createdAtMs());
         }
-        if (limitsUsers) {
-            makeRoom(tokens, token.user());
-        }
+        makeRoom(tokens, token.user());
         tokens.put(id, token);
         return tokens.size() <= TOKENS_MAX
                 ? Outcome.done(state.withTokens(tokens))

@@ -83,7 +83,4 @@ public interface ReplicaStore extends LogStore {
     default void forEach(Collection<PartitionId> partitions, Consumer<PartitionId> task) {
         partitions.forEach(task);
     }
-
-    /** The segment.bytes of a topic on this node. The default can differ between nodes. */
-    int segmentBytes(TopicState topic);
 }

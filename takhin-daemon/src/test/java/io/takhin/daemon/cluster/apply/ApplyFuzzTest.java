@@ -89,7 +89,6 @@ class ApplyFuzzTest {
     void dataReplicasStayEqual() {
         var samples =
                 SampleEntries.dataEntries().stream().map(SampleEntries::bytes).toList();
-        var machine = new DataMachine(_ -> 1 << 20);
         for (int done = 0; done < ENTRIES; done += ROUND) {
             var one = DataGroupImage.empty(0);
             var other = DataGroupImage.empty(0);
@@ -97,10 +96,11 @@ class ApplyFuzzTest {
                 var entry = next(samples, n);
                 var from = one;
                 var index = n;
-                var applied = apply(entry, () -> machine.apply(from, 1, index, ByteBuffer.wrap(entry)));
+                var applied = apply(entry, () -> DataMachine.apply(from, 1, index, ByteBuffer.wrap(entry)));
                 if (applied != null) {
                     one = applied.image();
-                    other = machine.apply(other, 1, n, ByteBuffer.wrap(entry)).image();
+                    other = DataMachine.apply(other, 1, n, ByteBuffer.wrap(entry))
+                            .image();
                 }
                 assertEquals(one, other, text(entry));
             }

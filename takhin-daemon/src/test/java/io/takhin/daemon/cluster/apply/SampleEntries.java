@@ -154,7 +154,7 @@ final class SampleEntries {
         var entries = new java.util.ArrayList<ByteBuffer>();
         for (var command : data()) {
             if (command instanceof DataCommand.Trim) {
-                entries.add(append().toBytes(FeatureLevel.FIRST));
+                entries.add(append().toBytes(FeatureLevel.UNSET));
                 entries.add(append().toBytes(FeatureLevel.NEWEST));
             }
             entries.add(DataGroup.toBytes(command));

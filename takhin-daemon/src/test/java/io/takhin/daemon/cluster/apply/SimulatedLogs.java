@@ -107,11 +107,6 @@ final class SimulatedLogs implements ReplicaStore {
     }
 
     @Override
-    public int segmentBytes(TopicState topic) {
-        return BATCH_BYTES_MAX;
-    }
-
-    @Override
     public Set<PartitionId> partitions() {
         return Set.copyOf(open.keySet());
     }

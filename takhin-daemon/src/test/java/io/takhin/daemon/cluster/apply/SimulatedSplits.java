@@ -37,7 +37,7 @@ final class SimulatedSplits implements Regrouper.DataGroups {
     /** Begins a change of groups, or continues one. */
     void act() {
         var image = cluster.image();
-        if (image.featureLevel() < FeatureLevel.PLACEMENT || image.dataGroups() == 0) {
+        if (image.featureLevel() < FeatureLevel.OLDEST || image.dataGroups() == 0) {
             propose(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
         } else if (!image.control().isPlaced()) {
             propose(new MetadataCommand.Balance(true, VOTERS));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class NodeFormatsTest {
 
-    private static final Path GOLDEN = Path.of("src/test/resources/formats/nodes-level-2.txt");
+    private static final Path GOLDEN = Path.of("src/test/resources/formats/nodes-level-5.txt");
 
     private static final TopicId TOPIC = new TopicId(1, 2);
 

@@ -6,7 +6,6 @@ import io.takhin.raft.peer.PeerMessageHandler;
 import io.takhin.raft.peer.PeerNotReadyException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers no message. */
@@ -18,7 +17,7 @@ public final class NoMessages implements PeerMessageHandler {
     }
 
     @Override
-    public CompletableFuture<byte[]> answer(PeerMessage message, Optional<PeerIdentity> from) throws IOException {
+    public CompletableFuture<byte[]> answer(PeerMessage message, PeerIdentity from) throws IOException {
         throw new PeerNotReadyException("not ready");
     }
 }

@@ -30,7 +30,6 @@ class RegrouperTest implements Regrouper.DataGroups {
     private static final TopicId ORDERS = new TopicId(1, 0);
     private static final List<Integer> NODES = List.of(1, 2, 3, 4);
 
-    private final DataMachine machine = new DataMachine(_ -> Integer.MAX_VALUE);
     private final DataGroupImage[] groups = {DataGroupImage.empty(0), DataGroupImage.empty(1)};
     private final List<String> steps = new ArrayList<>();
     private MetadataImage metadata = MetadataImage.EMPTY;
@@ -50,7 +49,16 @@ class RegrouperTest implements Regrouper.DataGroups {
     void bothGroupsHaveASnapshotBeforeClientsAreDirectedToTheNextOne() throws IOException {
         new Regrouper(this).run(start(0), metadata, index);
 
-        assertEquals(List.of("PlaceTopic 0", "snapshot 0", "Release 0", "snapshot 0", "Adopt 1", "snapshot 1"), steps);
+        assertEquals(
+                List.of(
+                        "PlaceTopic 0",
+                        "snapshot 0",
+                        "Release 0",
+                        "snapshot 0",
+                        "RaiseFeatureLevel 1",
+                        "Adopt 1",
+                        "snapshot 1"),
+                steps);
     }
 
     @Test
@@ -85,7 +93,7 @@ class RegrouperTest implements Regrouper.DataGroups {
     @Override
     public CommandReply command(int group, DataCommand command) {
         steps.add(command.getClass().getSimpleName() + " " + group);
-        var applied = machine.apply(groups[group], 1, steps.size(), DataGroup.toBytes(command));
+        var applied = DataMachine.apply(groups[group], 1, steps.size(), DataGroup.toBytes(command));
         groups[group] = applied.image();
         return ((DataMachine.Reply.Command) applied.reply()).reply();
     }

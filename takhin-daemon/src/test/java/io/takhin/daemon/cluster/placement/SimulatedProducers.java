@@ -73,7 +73,7 @@ final class SimulatedProducers {
     private void append(SimulatedRaftGroup group, PartitionId id) {
         var item = new AppendEntry.Item(id, AppendOrigin.CLIENT, BATCH.duplicate());
         long epoch = group.term();
-        group.propose(new AppendEntry(cluster.nowMs(), List.of(item)).toBytes(FeatureLevel.FIRST), reply -> {
+        group.propose(new AppendEntry(cluster.nowMs(), List.of(item)).toBytes(FeatureLevel.UNSET), reply -> {
             if (((DataMachine.Reply.Appends) reply).outcomes().getFirst() instanceof Outcome.Done<Appended>(var done)
                     && cluster.image().topic(id.topicId()).isPresent()) {
                 var before = acknowledged.getOrDefault(id, new Acknowledged(0, 0));

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedRaftGroup {
 
-    private static final DataMachine MACHINE = new DataMachine(_ -> Integer.MAX_VALUE);
-
     /** The end of a log. */
     record Entry(long term, long index, DataGroupImage image, Voters voters) {
 
@@ -92,7 +90,7 @@ final class SimulatedRaftGroup {
     void propose(ByteBuffer bytes, Consumer<DataMachine.Reply> answer) {
         if (leader().isPresent()) {
             var last = last();
-            var applied = MACHINE.apply(last.image, term, last.index + 1, bytes.duplicate());
+            var applied = DataMachine.apply(last.image, term, last.index + 1, bytes.duplicate());
             assertNull(applied.fault());
             append(new Entry(term, last.index + 1, applied.image(), last.voters), () -> answer.accept(applied.reply()));
         }

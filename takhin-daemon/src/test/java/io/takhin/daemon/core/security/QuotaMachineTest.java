@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.security.SecurityChange.AlterQuota;
@@ -17,7 +16,7 @@ class QuotaMachineTest {
     private SecurityState state = SecurityState.NONE;
 
     private Outcome<SecurityState> decide(AlterQuota change) {
-        return SecurityMachine.decide(state, change, "c2VjcmV0", FeatureLevel.NEWEST);
+        return SecurityMachine.decide(state, change, "c2VjcmV0");
     }
 
     private void apply(AlterQuota change) {

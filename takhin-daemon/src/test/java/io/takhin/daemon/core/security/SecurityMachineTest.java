@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.security.Acl;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.security.SecurityChange.AddJoinToken;
@@ -29,10 +28,9 @@ class SecurityMachineTest {
     private static final String LONG = "x".repeat(256);
 
     private SecurityState state = SecurityState.NONE;
-    private int level = FeatureLevel.NEWEST;
 
     private void apply(SecurityChange change) {
-        if (SecurityMachine.decide(state, change, "c2VjcmV0", level) instanceof Outcome.Done<SecurityState>(var next)) {
+        if (SecurityMachine.decide(state, change, "c2VjcmV0") instanceof Outcome.Done<SecurityState>(var next)) {
             state = next;
         } else {
             throw new AssertionError(change + " was rejected");
@@ -40,7 +38,7 @@ class SecurityMachineTest {
     }
 
     private Rejection rejection(SecurityChange change) {
-        return assertInstanceOf(Outcome.Rejected.class, SecurityMachine.decide(state, change, "c2VjcmV0", level))
+        return assertInstanceOf(Outcome.Rejected.class, SecurityMachine.decide(state, change, "c2VjcmV0"))
                 .rejection();
     }
 
@@ -200,20 +198,6 @@ class SecurityMachineTest {
         // Then
         assertEquals(0, tokensOf("alice"));
         assertEquals(1, tokensOf("bob"));
-    }
-
-    @Test
-    void decidesAsNodesOfEarlierReleasesBelowTheFeatureLevel() {
-        // Given
-        level = FeatureLevel.SECURITY;
-        apply(user("alice"));
-
-        // When
-        addTokens("alice", 0, SecurityMachine.USER_TOKENS_MAX + 1, 1000);
-        apply(user("alice"));
-
-        // Then
-        assertEquals(SecurityMachine.USER_TOKENS_MAX + 1, tokensOf("alice"));
     }
 
     @Test

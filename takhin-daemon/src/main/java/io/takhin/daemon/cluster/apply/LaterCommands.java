@@ -1,0 +1,72 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.raft.file.RaftFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a starting node needs to know about the metadata log after the newest snapshot, before that is replayed. */
+public final class LaterCommands {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LaterCommands.class);
+
+    private final Set<TopicId> deleted = new HashSet<>();
+    private int featureLevel;
+    private boolean hasTopics;
+
+    private LaterCommands(MetadataImage snapshot) {
+        this.featureLevel = snapshot.featureLevel();
+        this.hasTopics = !snapshot.topics().isEmpty();
+    }
+
+    /**
+     * Reads the log after a snapshot. Read errors are ignored: the Raft group reports them when it opens the log.
+     *
+     * @param current the directory of the metadata group's log
+     * @throws io.takhin.common.error.TakhinException if the log ends at a feature level that is too old
+     */
+    public static LaterCommands read(MetadataGroup.At snapshot, Path current) {
+        var later = new LaterCommands(snapshot.image());
+        try {
+            RaftFiles.read(current, snapshot.index() + 1, json -> later.add(command(json)));
+        } catch (IOException | RuntimeException e) {
+            LOG.atDebug().addKeyValue("directory", current).setCause(e).log("Could not read the metadata log");
+            return later;
+        }
+        FeatureLevel.requireOldest(later.featureLevel, later.hasTopics);
+        return later;
+    }
+
+    private void add(@Nullable MetadataCommand command) {
+        if (command instanceof MetadataCommand.DeleteTopic(var id)) {
+            deleted.add(id);
+        } else if (command instanceof MetadataCommand.RaiseFeatureLevel raise) {
+            featureLevel = Math.max(featureLevel, raise.level());
+        } else if (command instanceof MetadataCommand.CreateTopic) {
+            hasTopics = true;
+        }
+    }
+
+    private static @Nullable MetadataCommand command(byte[] json) {
+        try {
+            return RecordJson.read(json, MetadataCommand.class, RecordJson.Unknown.IGNORE);
+        } catch (RuntimeException e) {
+            // Invalid commands are skipped when they are applied.
+            return null;
+        }
+    }
+
+    /** The topics that the commands delete. */
+    Set<TopicId> deleted() {
+        return deleted;
+    }
+}
