@@ -549,7 +549,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'debug bundle'
             printf '%s\t%s\n' \
-                '--file' 'the archive to write (default: takhin-bundle-TIME.tar.gz in the current directory)' \
+                '--file' 'the archive to write (default: takhin-bundle-TIME.zip in the current directory)' \
                 '--dry-run' 'list the files without writing the archive' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \

@@ -643,7 +643,7 @@ _takhin_options() {
       ;;
     ('debug bundle')
       reply=(
-        '--file:the archive to write (default: takhin-bundle-TIME.tar.gz in the current directory)'
+        '--file:the archive to write (default: takhin-bundle-TIME.zip in the current directory)'
         '--dry-run:list the files without writing the archive'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

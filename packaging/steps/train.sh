@@ -115,7 +115,10 @@ use_daemon() { # ADMIN KAFKA
 train_client() { # ADMIN CACHE LINES
   local options
   mapfile -t options < <(grep -v '^#' "$app/jvm/cli.jvm")
-  TAKHIN_BOOTSTRAP=$1 "$app/runtime/bin/java" "-XX:AOTCacheOutput=$work/caches/$2.aot" "${options[@]}" -cp "$(class_path)" \
+  # Most users have contexts, so the commands find a file of them.
+  mkdir -p "$data/config/takhin"
+  printf 'current: trained\ncontexts:\n  trained:\n    bootstrap: %s\n    protected: false\n' "$1" >"$data/config/takhin/contexts.yaml"
+  XDG_CONFIG_HOME=$data/config XDG_CACHE_HOME=$data/cache "$app/runtime/bin/java" "-XX:AOTCacheOutput=$work/caches/$2.aot" "${options[@]}" -cp "$(class_path)" \
     io.takhin.cli.Training "$packaging/train/$3" >"$work/train-$2.log" 2>&1 ||
     { tail -5 "$work/train-$2.log" >&2; die "training the client failed; see $work/train-$2.log"; }
 }

@@ -13,7 +13,6 @@ import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicList;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.zip.ZipFile;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -370,20 +371,19 @@ class OperatorIT {
     }
 
     @Test
-    void collectsABundleThatTarReads() throws IOException, InterruptedException {
+    void collectsABundleWithTheFilesOfEveryNode() throws IOException, InterruptedException {
         // Given
-        var archive = directory.resolve("bundle.tar.gz");
+        var archive = directory.resolve("bundle.zip");
 
         // When
         var ended = run("debug", "bundle", "--file", archive.toString());
 
         // Then
         assertEquals(0, ended.code(), ended::toString);
-        var tar = new ProcessBuilder("tar", "tzf", archive.toString())
-                .redirectErrorStream(true)
-                .start();
-        var listing = new String(tar.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, tar.waitFor(), listing);
+        String listing;
+        try (var zip = new ZipFile(archive.toFile())) {
+            listing = zip.stream().map(entry -> entry.getName() + "\n").collect(Collectors.joining());
+        }
         for (var name : List.of("config.yaml", "metrics.json", "threads.txt", "log.txt", "raft.txt")) {
             assertTrue(listing.contains("/node-1/" + name + "\n"), listing);
         }

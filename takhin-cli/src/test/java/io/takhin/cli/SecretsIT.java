@@ -52,7 +52,7 @@ class SecretsIT {
         security status
         config explain
         export
-        debug bundle --file bundle.tar.gz --yes
+        debug bundle --file bundle.zip --yes
         snapshot save backup.tks
         END
         BOB=bob-S3CRET ./takhin apply -f access.yaml --yes >shown/apply 2>&1
@@ -64,7 +64,7 @@ class SecretsIT {
             -X sasl.password=${login#*:}-S3CRET -m 3 -L >>shown/kcat 2>&1 || true
         done
         mkdir bundle
-        tar xzf bundle.tar.gz -C bundle
+        (cd bundle && unzip -q ../bundle.zip)
         [ -s backup.tks ] && grep -q 'orders' shown/kcat && grep -q 'login failed' shown/daemon || { cat shown/batch shown/kcat; exit 1; }
 
         token=$(sed 's/.*\\.//' mine/token)
@@ -74,7 +74,7 @@ class SecretsIT {
         grep -rlaF -e S3CRET -e "$token" $places data home || true
         grep -rlaF -e "${login:-no login was stored}" -e "${key:-no key}" -e 'PRIVATE KEY' $places || true
         find data home ! -type s -perm /077 -printf '%M %p\\n'
-        find bundle.tar.gz -perm /077 -printf '%M %p\\n'
+        find bundle.zip -perm /077 -printf '%M %p\\n'
         """;
 
     @TempDir
@@ -85,6 +85,7 @@ class SecretsIT {
     void areNeitherShownNorLoggedNorReadableByOthers() throws IOException, InterruptedException {
         // Given
         assumeTrue(Tool.isThere("kcat"), "kcat is not installed");
+        assumeTrue(Tool.isThere("unzip"), "unzip is not installed");
         var program = directory.resolve("takhin");
         Files.writeString(
                 program, "#!/bin/sh\nexec '" + String.join("' '", ProgramCommand.of(List.of())) + "' \"$@\"\n");

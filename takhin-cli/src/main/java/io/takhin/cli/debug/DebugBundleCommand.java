@@ -14,6 +14,7 @@ import io.takhin.cli.probe.NodeClients;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -29,6 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 
 /** {@code debug bundle}. */
 public record DebugBundleCommand(Clients clients) implements Command {
@@ -39,7 +42,7 @@ public record DebugBundleCommand(Clients clients) implements Command {
     private static final Option<Optional<Path>> FILE = Option.value(
             "--file",
             "FILE",
-            "the archive to write (default: takhin-bundle-TIME.tar.gz in the current directory)",
+            "the archive to write (default: takhin-bundle-TIME.zip in the current directory)",
             Path::of);
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "list the files without writing the archive");
@@ -56,14 +59,14 @@ public record DebugBundleCommand(Clients clients) implements Command {
         return Description.of("debug bundle", "collect diagnostics of all nodes in one archive")
                 .details(
                         "Collects the configuration, version, metrics, threads, Raft state and recent log of every node"
-                                + " in one .tar.gz that only you can read. Secrets are redacted and no record is"
+                                + " in one .zip that only you can read. Secrets are redacted and no record is"
                                 + " included. For a node that can't be reached the archive has a note.")
                 .details("The files are listed before the archive is written; --dry-run stops after the list.")
                 .options(FILE, DRY_RUN)
                 .exits(ExitCode.CONFLICT)
                 .example("takhin debug bundle", "in the current directory")
                 .example("takhin debug bundle --dry-run", "list what it would contain")
-                .example("tar tzf takhin-bundle-*.tar.gz", "check the contents before you send it")
+                .example("unzip -l takhin-bundle-*.zip", "check the contents before you send it")
                 .output(BundleResult.class)
                 .build();
     }
@@ -72,7 +75,7 @@ public record DebugBundleCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         long nowMs = invocation.console().clock().millis();
         var base = "takhin-bundle-" + STAMP.format(Instant.ofEpochMilli(nowMs));
-        var target = invocation.get(FILE).orElse(Path.of(base + ".tar.gz"));
+        var target = invocation.get(FILE).orElse(Path.of(base + ".zip"));
         boolean dryRun = invocation.get(DRY_RUN);
         if (!dryRun && Files.exists(target)) {
             throw exists(target);
@@ -108,9 +111,12 @@ public record DebugBundleCommand(Clients clients) implements Command {
             Files.deleteIfExists(partial);
             var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             try (var channel = FileChannel.open(partial, options, owner);
-                    var tar = new TarGz(Channels.newOutputStream(channel), nowMs)) {
+                    var zip = new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)))) {
                 for (var file : files) {
-                    tar.add(base + "/" + file.name(), file.content());
+                    var entry = new ZipEntry(base + "/" + file.name());
+                    entry.setTime(nowMs);
+                    zip.putNextEntry(entry);
+                    zip.write(file.content());
                 }
             }
             Files.createLink(target, partial);

@@ -44,12 +44,6 @@ record Parser(Catalogue catalogue, Map<String, String> env) {
             return parse(
                     Stream.concat(Stream.of("version"), words.stream().skip(1)).toList());
         }
-        var plain = PlainLine.read(catalogue, words);
-        if (plain.isPresent()) {
-            return plain.get().asksForHelp()
-                    ? new Help(List.of(plain.get().entry().name().split(" ")))
-                    : run(plain.get());
-        }
         var reader = new PicocliLine(catalogue);
         var read = reader.read(words);
         if (read.asksForHelp()) {

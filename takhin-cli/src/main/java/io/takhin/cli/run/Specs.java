@@ -14,8 +14,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Builds picocli's model of the commands. If the line starts with a command, only that one is built: the complete model
- * would take longer than the rest of a command's start.
+ * Builds picocli's model of the commands. If the line names a command, only that one is built: the complete model would
+ * take longer than the rest of a command's start.
  */
 record Specs(Catalogue catalogue) {
 
@@ -24,7 +24,7 @@ record Specs(Catalogue catalogue) {
     /** A parser that includes at least the command at the start of these words. */
     CommandLine commandLine(List<String> words) {
         var root = withGlobals(CommandSpec.create().name("takhin"));
-        for (var entry : needed(words)) {
+        for (var entry : needed(afterGlobalOptions(words))) {
             add(root, entry);
         }
         return new CommandLine(root)
@@ -32,6 +32,18 @@ record Specs(Catalogue catalogue) {
                 .setInterpolateVariables(false)
                 .setAbbreviatedOptionsAllowed(false)
                 .setAbbreviatedSubcommandsAllowed(false);
+    }
+
+    private static List<String> afterGlobalOptions(List<String> words) {
+        int at = 0;
+        while (at < words.size() && words.get(at).startsWith("-")) {
+            var word = words.get(at);
+            boolean takesValue = GlobalOptions.all().stream()
+                    .anyMatch(option -> option.shape() != Option.Shape.FLAG
+                            && option.names().contains(word));
+            at += takesValue ? 2 : 1;
+        }
+        return words.subList(Math.min(at, words.size()), words.size());
     }
 
     private List<Catalogue.Entry> needed(List<String> words) {

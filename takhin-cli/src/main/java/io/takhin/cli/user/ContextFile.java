@@ -1,12 +1,20 @@
 package io.takhin.cli.user;
 
+import io.takhin.cli.output.Documents;
+import io.takhin.common.config.ConfigProblem;
+import io.takhin.common.config.YamlFile;
+import io.takhin.common.config.YamlFile.Node;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The user's contexts, {@code ~/.config/takhin/contexts.yaml}, mode 0600:
@@ -21,7 +29,6 @@ import java.nio.file.Path;
  */
 public record ContextFile(Path path) {
 
-    private static final int BYTES_MAX = 1 << 20;
     private static final String HEADER = "# Written by \"takhin context\"; comments are not kept.\n";
 
     /**
@@ -44,16 +51,78 @@ public record ContextFile(Path path) {
      * @throws TakhinException with USAGE, naming the line, if the file is invalid or unreadable
      */
     public Contexts read() {
-        try {
-            if (Files.size(path) > BYTES_MAX) {
-                throw TakhinException.of(ErrorCode.USAGE, path + ": the file is larger than 1 MiB");
-            }
-            return new ContextText(path).read(Files.readAllLines(path));
-        } catch (NoSuchFileException e) {
+        if (Files.notExists(path)) {
             return Contexts.NONE;
-        } catch (IOException e) {
-            throw TakhinException.of(ErrorCode.USAGE, "can't read " + path + ": " + FileErrors.reason(e), e);
         }
+        var problems = new ArrayList<ConfigProblem>();
+        var top = new YamlFile(path, problems).read();
+        if (!problems.isEmpty()) {
+            throw invalid(problems.getFirst().toString());
+        }
+        var entries = entries(top, "current", "contexts");
+        var all = new ArrayList<Context>();
+        entries(entries.get("contexts")).forEach((name, node) -> all.add(context(name, node)));
+        var current = entries.get("current");
+        var contexts = new Contexts(current == null ? null : text(current), all);
+        if (current != null && contexts.find(text(current)).isEmpty()) {
+            throw invalid(current, "the current context \"" + text(current) + "\" is not defined");
+        }
+        return contexts;
+    }
+
+    private Context context(String name, Node node) {
+        try {
+            Context.checkedName(name);
+        } catch (IllegalArgumentException e) {
+            throw invalid(node, String.valueOf(e.getMessage()));
+        }
+        var entries = entries(node, "bootstrap", "protected");
+        var bootstrap = entries.get("bootstrap");
+        if (bootstrap == null || text(bootstrap).isEmpty()) {
+            throw invalid(node, "context \"" + name + "\" has no bootstrap");
+        }
+        var protection = entries.get("protected");
+        return new Context(name, text(bootstrap), protection != null && truth(protection));
+    }
+
+    /** The entries of a mapping, which may be absent or empty. If keys are given, no others are allowed. */
+    private Map<String, Node> entries(@Nullable Node node, String... keys) {
+        if (node == null || (node instanceof Node.Scalar scalar && scalar.text().isEmpty())) {
+            return Map.of();
+        }
+        if (!(node instanceof Node.Mapping mapping)) {
+            throw invalid(node, "expected a mapping of keys to values");
+        }
+        mapping.entries().forEach((key, value) -> {
+            if (keys.length > 0 && !List.of(keys).contains(key)) {
+                throw invalid(value, "unknown key \"" + key + "\": expected " + String.join(" or ", keys));
+            }
+        });
+        return mapping.entries();
+    }
+
+    private String text(Node node) {
+        if (node instanceof Node.Scalar scalar) {
+            return scalar.text();
+        }
+        throw invalid(node, "expected a single value");
+    }
+
+    private boolean truth(Node node) {
+        return switch (text(node)) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw invalid(node, "\"" + text(node) + "\": expected true or false");
+        };
+    }
+
+    private TakhinException invalid(Node node, String problem) {
+        return invalid(path + ":" + node.line() + ": " + problem);
+    }
+
+    private static TakhinException invalid(String message) {
+        return TakhinException.of(ErrorCode.USAGE, message)
+                .withHint("correct the file, or remove it and add the contexts again");
     }
 
     /**
@@ -63,9 +132,29 @@ public record ContextFile(Path path) {
      */
     public void write(Contexts contexts) {
         try {
-            PrivateFiles.replace(path, HEADER + ContextText.of(contexts));
+            PrivateFiles.replace(path, HEADER + yaml(contexts));
         } catch (IOException e) {
             throw TakhinException.of(ErrorCode.STORAGE, "can't write " + path + ": " + FileErrors.reason(e), e);
         }
+    }
+
+    private static String yaml(Contexts contexts) throws IOException {
+        var text = new StringWriter();
+        try (var yaml = Documents.yamlFactory().createGenerator(text)) {
+            yaml.writeStartObject();
+            if (contexts.current() != null) {
+                yaml.writeStringField("current", contexts.current());
+            }
+            yaml.writeObjectFieldStart("contexts");
+            for (var context : contexts.all()) {
+                yaml.writeObjectFieldStart(context.name());
+                yaml.writeStringField("bootstrap", context.bootstrap());
+                yaml.writeBooleanField("protected", context.isProtected());
+                yaml.writeEndObject();
+            }
+            yaml.writeEndObject();
+            yaml.writeEndObject();
+        }
+        return text.toString();
     }
 }

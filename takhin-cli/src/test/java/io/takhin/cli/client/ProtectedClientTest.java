@@ -126,7 +126,8 @@ class ProtectedClientTest {
         // Then
         assertEquals(ExitCode.OK, localCode);
         assertEquals(ExitCode.USAGE, remoteCode);
-        assertTrue(remote.err().startsWith("takhin: " + file + ":1: expected \"KEY: VALUE\""), remote.err());
+        assertTrue(
+                remote.err().startsWith("takhin: " + file + ":1: expected a mapping of keys to values"), remote.err());
     }
 
     @Test

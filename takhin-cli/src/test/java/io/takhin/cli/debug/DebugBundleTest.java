@@ -11,7 +11,6 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,28 +20,22 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DebugBundleTest {
 
     private static final String BASE = "takhin-bundle-20260131-120000/";
-    private static final int BLOCK_BYTES = 512;
 
     @TempDir
     private Path directory;
 
     private static Map<String, String> read(Path archive) throws IOException {
         var files = new LinkedHashMap<String, String>();
-        try (var in = new DataInputStream(new GZIPInputStream(Files.newInputStream(archive)))) {
-            var header = in.readNBytes(BLOCK_BYTES);
-            while (header[0] != 0) {
-                var name = new String(header, 0, 100, StandardCharsets.US_ASCII).replace("\0", "");
-                int size = Integer.parseInt(new String(header, 124, 11, StandardCharsets.US_ASCII), 8);
-                files.put(name, new String(in.readNBytes(size), StandardCharsets.UTF_8));
-                in.skipNBytes((BLOCK_BYTES - size % BLOCK_BYTES) % BLOCK_BYTES);
-                header = in.readNBytes(BLOCK_BYTES);
+        try (var in = new ZipInputStream(Files.newInputStream(archive))) {
+            for (var entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                files.put(entry.getName(), new String(in.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
         return files;
@@ -52,7 +45,7 @@ class DebugBundleTest {
     void collectsFromEveryNodeAndNotesTheOneThatIsDown() throws IOException {
         // Given
         var cli = new CliRun(new FakeCluster());
-        var archive = directory.resolve("bundle.tar.gz");
+        var archive = directory.resolve("bundle.zip");
 
         // When
         var code = cli.run("debug", "bundle", "--file", archive.toString());
@@ -88,7 +81,7 @@ class DebugBundleTest {
         var cli = new CliRun(new FakeCluster())
                 .env("TAKHIN_SASL_PASSWORD", "correct, horse hunter3")
                 .env("TAKHIN_SCHEMA_REGISTRY_LOGIN", "joe:hunter4");
-        var archive = directory.resolve("bundle.tar.gz");
+        var archive = directory.resolve("bundle.zip");
 
         // When
         cli.run("debug", "bundle", "--file", archive.toString());
@@ -106,7 +99,7 @@ class DebugBundleTest {
         var cluster = new FakeCluster();
         cluster.second.fail(AdminMethods.DEBUG_DUMP, AdminError.of(ErrorCode.NO_LEADER, "this node is starting"));
         cluster.second.call(AdminMethods.DEBUG_DUMP, new DebugDump.Request(), Duration.ZERO);
-        var archive = directory.resolve("bundle.tar.gz");
+        var archive = directory.resolve("bundle.zip");
 
         // When
         new CliRun(cluster).run("debug", "bundle", "--file", archive.toString());
@@ -121,7 +114,7 @@ class DebugBundleTest {
     void listsTheFilesBeforeItWritesOneThatOnlyTheOwnerReads() throws IOException {
         // Given
         var cli = new CliRun(new FakeCluster());
-        var archive = directory.resolve("bundle.tar.gz");
+        var archive = directory.resolve("bundle.zip");
 
         // When
         cli.run("debug", "bundle", "--file", archive.toString());
@@ -138,7 +131,7 @@ class DebugBundleTest {
     void onlyListsThemInADryRun() throws IOException {
         // Given
         var cli = new CliRun(new FakeCluster());
-        var archive = directory.resolve("bundle.tar.gz");
+        var archive = directory.resolve("bundle.zip");
 
         // When
         var code = cli.run("debug", "bundle", "--dry-run", "--file", archive.toString());
@@ -153,7 +146,7 @@ class DebugBundleTest {
     @Test
     void leavesAFileThatIsThereAsItIs() throws IOException {
         // Given
-        var archive = Files.writeString(directory.resolve("bundle.tar.gz"), "precious");
+        var archive = Files.writeString(directory.resolve("bundle.zip"), "precious");
         var cli = new CliRun(new FakeCluster());
 
         // When

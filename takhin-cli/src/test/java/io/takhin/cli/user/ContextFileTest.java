@@ -103,14 +103,17 @@ class ContextFileTest {
             delimiter = '|',
             value = {
                 "curent: a|1: unknown key \"curent\": expected current or contexts",
-                "current|1: expected \"KEY: VALUE\"",
-                "contexts:\\n  a:\\n    protected: yes|3: \"yes\": expected true or false",
+                "current|1: expected a mapping of keys to values",
+                "contexts:\\n  a:\\n    bootstrap: x:1\\n    protected: yes|4: \"yes\": expected true or false",
                 "contexts:\\n  a:\\n    protected: true|3: context \"a\" has no bootstrap",
-                "contexts:\\n  a:\\n    bootstrap: x:1\\n  a:|4: \"a\" appears twice",
-                "contexts:\\n  a:\\n    bootstrap: x:1\\n    bootstrap: y:1|4: \"bootstrap\" appears twice",
-                "contexts:\\n   a:|2: expected an indentation of two spaces per level",
-                "'  a:'|1: a context must be below \"contexts:\", as \"  NAME:\"",
-                "contexts:\\n    bootstrap: x:1|2: \"bootstrap\" is outside a context",
+                "contexts:\\n  a:\\n    bootstrap: x:1\\n  a:|4: invalid YAML: Duplicate field 'a'",
+                "contexts:\\n"
+                        + "  a:\\n"
+                        + "    bootstrap: x:1\\n"
+                        + "    bootstrap: y:1|4: invalid YAML: Duplicate field 'bootstrap'",
+                "contexts:\\n   a:|2: context \"a\" has no bootstrap",
+                "'  a:'|1: unknown key \"a\": expected current or contexts",
+                "contexts:\\n    bootstrap: x:1|2: expected a mapping of keys to values",
                 "current: a|1: the current context \"a\" is not defined",
             })
     void namesTheLineThatIsWrong(String text, String problem) throws IOException {
@@ -128,5 +131,20 @@ class ContextFileTest {
     private void write(String text) throws IOException {
         Files.createDirectories(file.path().getParent());
         Files.writeString(file.path(), text);
+    }
+
+    @Test
+    void keepsNamesAndAddressesThatYamlWouldReadAsSomethingElse() {
+        // Given
+        var contexts = Contexts.NONE
+                .with(new Context("null", "[::1]:7070", false))
+                .with(new Context("1.10", "10:20", true))
+                .using("null");
+
+        // When
+        file.write(contexts);
+
+        // Then
+        assertEquals(contexts, file.read());
     }
 }

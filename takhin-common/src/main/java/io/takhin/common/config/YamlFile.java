@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads a YAML file of mappings, lists and scalars with their line numbers. */
-final class YamlFile {
+public final class YamlFile {
 
     private static final int BYTES_MAX = 1 << 20;
     private static final int DEPTH_MAX = 8;
 
     /** A node of the document. */
-    sealed interface Node {
+    public sealed interface Node {
         int line();
 
         record Scalar(String text, int line) implements Node {}
@@ -37,7 +37,8 @@ final class YamlFile {
     private final Path path;
     private final List<ConfigProblem> problems;
 
-    YamlFile(Path path, List<ConfigProblem> problems) {
+    /** A reader that adds what is wrong with the file to {@code problems}. */
+    public YamlFile(Path path, List<ConfigProblem> problems) {
         this.path = path;
         this.problems = problems;
     }
@@ -47,7 +48,7 @@ final class YamlFile {
     }
 
     /** The top-level mapping; if the file can't be read, that is recorded as a problem and the mapping is empty. */
-    Node.Mapping read() {
+    public Node.Mapping read() {
         var nothing = new Node.Mapping(Map.of(), 1);
         try {
             if (Files.size(path) > BYTES_MAX) {
@@ -88,7 +89,7 @@ final class YamlFile {
             if (node instanceof Node.Mapping mapping) {
                 return mapping;
             }
-            problem(node.line(), "expected a mapping of sections");
+            problem(node.line(), "expected a mapping of keys to values");
             return nothing;
         }
     }

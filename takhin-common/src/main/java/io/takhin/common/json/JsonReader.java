@@ -1,6 +1,8 @@
 package io.takhin.common.json;
 
-import io.takhin.common.json.JsonTokens.Token;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -14,18 +16,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one value. Each method starts at the value's first token and ends at its last. */
+/**
+ * Maps the tokens of a Jackson parser to one value. Each method starts at the value's first token and ends at its last.
+ */
 final class JsonReader {
 
-    private final JsonTokens in;
+    private final JsonParser in;
     private final RecordJson.Unknown unknown;
 
-    JsonReader(JsonTokens in, RecordJson.Unknown unknown) {
+    JsonReader(JsonParser in, RecordJson.Unknown unknown) {
         this.in = in;
         this.unknown = unknown;
     }
 
-    Object read(Type type, String path) {
+    Object read(Type type, String path) throws IOException {
         if (type instanceof ParameterizedType generic) {
             var arguments = generic.getActualTypeArguments();
             var raw = (Class<?>) generic.getRawType();
@@ -44,7 +48,7 @@ final class JsonReader {
         return raw.isRecord() ? readRecord(raw, path) : readScalar(raw, path);
     }
 
-    private Object readScalar(Class<?> type, String path) {
+    private Object readScalar(Class<?> type, String path) throws IOException {
         if (type == String.class) {
             return text(path);
         }
@@ -52,16 +56,16 @@ final class JsonReader {
             return bytes(path);
         }
         if (type == boolean.class || type == Boolean.class) {
-            if (in.current() != Token.TRUE && in.current() != Token.FALSE) {
+            if (in.currentToken() != JsonToken.VALUE_TRUE && in.currentToken() != JsonToken.VALUE_FALSE) {
                 throw expected("true or false", path);
             }
-            return in.current() == Token.TRUE;
+            return in.currentToken() == JsonToken.VALUE_TRUE;
         }
         if (type == double.class || type == Double.class) {
-            if (in.current() != Token.INTEGER && in.current() != Token.FRACTION) {
+            if (in.currentToken() != JsonToken.VALUE_NUMBER_INT && in.currentToken() != JsonToken.VALUE_NUMBER_FLOAT) {
                 throw expected("a number", path);
             }
-            return Double.parseDouble(in.content());
+            return Double.parseDouble(in.getText());
         }
         if (type == int.class || type == Integer.class) {
             return (int) whole(Integer.MIN_VALUE, Integer.MAX_VALUE, path);
@@ -72,29 +76,29 @@ final class JsonReader {
         throw new IllegalArgumentException("no JSON mapping for " + type);
     }
 
-    private long whole(long min, long max, String path) {
-        expect(Token.INTEGER, "a whole number", path);
+    private long whole(long min, long max, String path) throws IOException {
+        expect(JsonToken.VALUE_NUMBER_INT, "a whole number", path);
         try {
-            long number = Long.parseLong(in.content());
+            long number = Long.parseLong(in.getText());
             if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw new JsonFormatException(path, in.content() + " is out of range", e);
+            throw new JsonFormatException(path, in.getText() + " is out of range", e);
         }
-        throw new JsonFormatException(path, in.content() + " is out of range");
+        throw new JsonFormatException(path, in.getText() + " is out of range");
     }
 
-    private byte[] bytes(String path) {
-        expect(Token.TEXT, "base64 text", path);
+    private byte[] bytes(String path) throws IOException {
+        expect(JsonToken.VALUE_STRING, "base64 text", path);
         try {
-            return Base64.getDecoder().decode(in.content());
+            return Base64.getDecoder().decode(in.getText());
         } catch (IllegalArgumentException e) {
             throw new JsonFormatException(path, "invalid base64: " + e.getMessage(), e);
         }
     }
 
-    private Object readEnum(Class<?> type, String path) {
+    private Object readEnum(Class<?> type, String path) throws IOException {
         var text = text(path);
         var constant = RecordShape.enumConstant(type, text);
         if (constant.isPresent()) {
@@ -104,7 +108,7 @@ final class JsonReader {
         throw new JsonFormatException(path, "invalid value \"" + text + "\": expected one of " + names);
     }
 
-    private Object readText(Class<?> type, String path) {
+    private Object readText(Class<?> type, String path) throws IOException {
         var text = text(path);
         try {
             return type.getMethod("parse", String.class).invoke(null, text);
@@ -116,33 +120,33 @@ final class JsonReader {
         }
     }
 
-    private Collection<Object> readList(Type elementType, String path) {
-        expect(Token.LIST, "a list", path);
+    private Collection<Object> readList(Type elementType, String path) throws IOException {
+        expect(JsonToken.START_ARRAY, "a list", path);
         var list = new ArrayList<>();
-        while (in.next() != Token.LIST_END) {
+        while (in.nextToken() != JsonToken.END_ARRAY) {
             list.add(read(elementType, path + "[" + list.size() + "]"));
         }
         return list;
     }
 
-    private Map<String, Object> readMap(Class<?> mapType, Type valueType, String path) {
-        expect(Token.OBJECT, "an object", path);
+    private Map<String, Object> readMap(Class<?> mapType, Type valueType, String path) throws IOException {
+        expect(JsonToken.START_OBJECT, "an object", path);
         Map<String, Object> map = mapType == SortedMap.class ? new TreeMap<>() : new LinkedHashMap<>();
-        while (in.next() != Token.OBJECT_END) {
-            var key = in.content();
-            in.next();
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            var key = wellFormed(path);
+            in.nextToken();
             map.put(key, read(valueType, path + "." + key));
         }
         return map;
     }
 
     /** The writer puts the "type" member first; it selects the record for the other members. */
-    private Object readMember(Class<?> sealed, String path) {
-        expect(Token.OBJECT, "an object", path);
-        if (in.next() != Token.NAME || !in.content().equals("type")) {
+    private Object readMember(Class<?> sealed, String path) throws IOException {
+        expect(JsonToken.START_OBJECT, "an object", path);
+        if (in.nextToken() != JsonToken.FIELD_NAME || !in.getText().equals("type")) {
             throw new JsonFormatException(path, "the first member must be \"type\"");
         }
-        in.next();
+        in.nextToken();
         var name = text(path + ".type");
         for (var member : sealed.getPermittedSubclasses()) {
             if (RecordShape.typeName(member).equals(name)) {
@@ -152,21 +156,22 @@ final class JsonReader {
         throw new JsonFormatException(path, "unknown type \"" + name + "\"");
     }
 
-    private Object readRecord(Class<?> type, String path) {
-        expect(Token.OBJECT, "an object", path);
+    private Object readRecord(Class<?> type, String path) throws IOException {
+        expect(JsonToken.START_OBJECT, "an object", path);
         return readComponents(RecordShape.of(type), path);
     }
 
-    private Object readComponents(RecordShape shape, String path) {
+    private Object readComponents(RecordShape shape, String path) throws IOException {
         var components = shape.components();
         var values = new @Nullable Object[components.size()];
-        while (in.next() != Token.OBJECT_END) {
-            var name = in.content();
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            var name = in.getText();
             int index = indexOf(components, name);
-            var token = in.next();
+            var token = in.nextToken();
             if (index >= 0) {
                 var component = components.get(index);
-                values[index] = token == Token.NULL ? null : read(component.type(), path + "." + component.name());
+                values[index] =
+                        token == JsonToken.VALUE_NULL ? null : read(component.type(), path + "." + component.name());
             } else if (unknown == RecordJson.Unknown.REFUSE) {
                 throw new JsonFormatException(path, "unknown member \"" + name + "\"");
             } else {
@@ -217,19 +222,35 @@ final class JsonReader {
         throw new JsonFormatException(path, "member \"" + component.name() + "\" is missing");
     }
 
-    private String text(String path) {
-        expect(Token.TEXT, "text", path);
-        return in.content();
+    private String text(String path) throws IOException {
+        expect(JsonToken.VALUE_STRING, "text", path);
+        return wellFormed(path);
     }
 
-    private void expect(Token token, String what, String path) {
-        if (in.current() != token) {
+    private void expect(JsonToken token, String what, String path) {
+        if (in.currentToken() != token) {
             throw expected(what, path);
         }
     }
 
     private JsonFormatException expected(String what, String path) {
-        return new JsonFormatException(
-                path, "expected " + what + ", found " + in.current().word());
+        return new JsonFormatException(path, "expected " + what + ", found " + found());
+    }
+
+    private String found() {
+        return switch (in.currentToken()) {
+            case null -> "nothing";
+            case VALUE_STRING -> "text";
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
+            default -> in.currentToken().asString();
+        };
+    }
+
+    private String wellFormed(String path) throws IOException {
+        var text = in.getText();
+        if (RecordJson.hasLoneSurrogate(text)) {
+            throw new JsonFormatException(path, "half a surrogate pair");
+        }
+        return text;
     }
 }

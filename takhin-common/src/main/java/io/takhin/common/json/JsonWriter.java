@@ -1,11 +1,12 @@
 package io.takhin.common.json;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes values. */
+/** Maps values to the calls of a Jackson generator. */
 final class JsonWriter {
 
     private JsonWriter() {}
@@ -13,80 +14,68 @@ final class JsonWriter {
     @SuppressWarnings(
             "IfChainToSwitch") // a switch over patterns generates a class at run time, which adds 12 ms to a client's
     // start
-    static void write(JsonOutput out, @Nullable Object value) throws IOException {
+    static void write(JsonGenerator out, @Nullable Object value) throws IOException {
         if (value == null) {
-            out.nothing();
+            out.writeNull();
         } else if (value instanceof String text) {
-            out.text(text);
+            out.writeString(text);
         } else if (value instanceof Record record && !(value instanceof TextForm)) {
             writeRecord(out, record);
-        } else if (value instanceof Number number) {
-            writeNumber(out, number);
+        } else if (value instanceof Integer number) {
+            out.writeNumber(number);
+        } else if (value instanceof Long number) {
+            out.writeNumber(number);
+        } else if (value instanceof Double number) {
+            out.writeNumber(number);
         } else if (value instanceof Boolean truth) {
-            out.truth(truth);
+            out.writeBoolean(truth);
         } else if (value instanceof byte[] bytes) {
-            out.binary(bytes);
+            out.writeBinary(bytes);
         } else if (value instanceof Enum<?> constant) {
-            out.text(RecordShape.enumName(constant));
+            out.writeString(RecordShape.enumName(constant));
         } else if (value instanceof Collection<?> list) {
             writeList(out, list);
         } else if (value instanceof Map<?, ?> map) {
             writeMap(out, map);
         } else if (value instanceof TextForm text) {
-            out.text(text.toString());
+            out.writeString(text.toString());
         } else {
-            throw unsupported(value);
+            throw new IllegalArgumentException("no JSON mapping for " + value.getClass());
         }
     }
 
-    private static void writeNumber(JsonOutput out, Number value) throws IOException {
-        if (value instanceof Integer number) {
-            out.number(number);
-        } else if (value instanceof Long number) {
-            out.number(number);
-        } else if (value instanceof Double number) {
-            out.number(number);
-        } else {
-            throw unsupported(value);
-        }
-    }
-
-    private static IllegalArgumentException unsupported(Object value) {
-        return new IllegalArgumentException("no JSON mapping for " + value.getClass());
-    }
-
-    private static void writeList(JsonOutput out, Collection<?> list) throws IOException {
-        out.startList();
+    private static void writeList(JsonGenerator out, Collection<?> list) throws IOException {
+        out.writeStartArray();
         for (var element : list) {
             write(out, element);
         }
-        out.endList();
+        out.writeEndArray();
     }
 
-    private static void writeMap(JsonOutput out, Map<?, ?> map) throws IOException {
-        out.startObject();
+    private static void writeMap(JsonGenerator out, Map<?, ?> map) throws IOException {
+        out.writeStartObject();
         for (var entry : map.entrySet()) {
-            out.name(String.valueOf(entry.getKey()));
+            out.writeFieldName(String.valueOf(entry.getKey()));
             write(out, entry.getValue());
         }
-        out.endObject();
+        out.writeEndObject();
     }
 
-    private static void writeRecord(JsonOutput out, Record record) throws IOException {
-        out.startObject();
+    private static void writeRecord(JsonGenerator out, Record record) throws IOException {
+        out.writeStartObject();
         if (RecordShape.sealedParent(record.getClass()) != null) {
-            out.name("type");
-            out.text(RecordShape.typeName(record.getClass()));
+            out.writeFieldName("type");
+            out.writeString(RecordShape.typeName(record.getClass()));
         }
         for (var component : RecordShape.of(record.getClass()).components()) {
             var value = component.of(record);
             if (value != null) {
-                out.name(component.name());
+                out.writeFieldName(component.name());
                 write(out, value);
             } else if (!component.nullable()) {
                 throw new IllegalArgumentException(record.getClass() + "." + component.name() + " is null");
             }
         }
-        out.endObject();
+        out.writeEndObject();
     }
 }

@@ -1,10 +1,19 @@
 package io.takhin.common.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Null components marked {@code @Nullable} are omitted. A missing member becomes null, zero, false or an empty
  * collection if the component allows that, and is an error otherwise, so records can get new components without
- * breaking older writers. Databind would add 35 ms to each start of a client command.
+ * breaking older writers. Jackson's streaming API parses and generates the text; its data binding would exceed the
+ * start-up budget of client commands.
  *
  * <p>Thread-safe.
  */
@@ -29,10 +39,40 @@ public final class RecordJson {
         IGNORE
     }
 
-    /** Separate, because only some commands need Jackson. */
-    private static final class Jackson {
+    private static final int DEPTH_MAX = 64;
 
+    /** A holder, so that commands without JSON do not load Jackson. */
+    private static final class Jackson {
         private static final JsonFactory FACTORY = new JsonFactory();
+
+        /** Callers limit the size of the input. Names are not cached, because outsiders choose the keys of maps. */
+        private static final JsonFactory STRICT = new JsonFactoryBuilder()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(DEPTH_MAX)
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .maxNameLength(Integer.MAX_VALUE)
+                        .build())
+                .build();
+    }
+
+    /** A buffer that announces its growth. */
+    private static final class Buffer extends ByteArrayOutputStream {
+        private final @Nullable IntConsumer growth;
+
+        Buffer(@Nullable IntConsumer growth) {
+            super(256);
+            this.growth = growth;
+        }
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            if (growth != null && length > buf.length - count) {
+                growth.accept(Math.max(buf.length, length - (buf.length - count)));
+            }
+            super.write(bytes, offset, length);
+        }
     }
 
     private RecordJson() {}
@@ -53,9 +93,11 @@ public final class RecordJson {
      * @param growth called before the buffer grows, with the additional bytes; may throw an exception to stop
      */
     public static byte[] toBytes(Object value, @Nullable IntConsumer growth) {
-        var out = new JsonBytes(growth);
-        try {
-            JsonWriter.write(out, value);
+        var out = new Buffer(growth);
+        try { // Not closed after a failure, which would write the buffered text and call growth again.
+            var generator = Jackson.STRICT.createGenerator(out);
+            JsonWriter.write(generator, value);
+            generator.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -69,7 +111,7 @@ public final class RecordJson {
 
     /** Writes a value to a generator of any of Jackson's formats. */
     public static void write(JsonGenerator generator, Object value) throws IOException {
-        JsonWriter.write(new GeneratorOutput(generator), value);
+        JsonWriter.write(generator, value);
     }
 
     /**
@@ -78,10 +120,45 @@ public final class RecordJson {
      * @throws JsonFormatException naming the position if the text is not valid JSON or does not match the type
      */
     public static <T> T read(byte[] json, Class<T> type, Unknown unknown) {
-        var tokens = new JsonTokens(json);
-        tokens.next();
-        var value = type.cast(new JsonReader(tokens, unknown).read(type, "$"));
-        tokens.next(); // checks for trailing text
-        return value;
+        // The decoder refuses malformed UTF-8, some of which Jackson's own accepts.
+        var text = new InputStreamReader(new ByteArrayInputStream(json), StandardCharsets.UTF_8.newDecoder());
+        try (var parser = Jackson.STRICT.createParser(text)) {
+            parser.nextToken();
+            var value = type.cast(new JsonReader(parser, unknown).read(type, "$"));
+            if (parser.nextToken() != null) {
+                throw new JsonFormatException("$", "unexpected text after the value");
+            }
+            return value;
+        } catch (JsonProcessingException e) {
+            var where = e.getLocation() == null
+                    ? ""
+                    : " at character " + e.getLocation().getCharOffset();
+            throw new JsonFormatException("$", "invalid JSON: " + problem(e) + where, e);
+        } catch (IOException e) {
+            throw new JsonFormatException("$", "invalid JSON: the text is not UTF-8", e);
+        }
+    }
+
+    /** Jackson's description of a syntax error, without its references to the source and to its own settings. */
+    public static String problem(JsonProcessingException e) {
+        return e instanceof JsonEOFException
+                ? "unexpected end"
+                : e.getOriginalMessage()
+                        .replaceFirst(
+                                "(?s)(, from `[^`]*`|: enable `.*| \\((for \\w+ starting|start marker|not recognized"
+                                        + " as one|consider enabling).*)",
+                                "");
+    }
+
+    /** Whether a text has half a surrogate pair, which JSON's escapes can express and UTF-8 cannot. */
+    public static boolean hasLoneSurrogate(String text) {
+        for (int at = 0; at < text.length(); ) {
+            int point = text.codePointAt(at);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                return true;
+            }
+            at += Character.charCount(point);
+        }
+        return false;
     }
 }

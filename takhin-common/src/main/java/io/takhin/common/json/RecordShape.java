@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param constructor its canonical constructor
  */
 public record RecordShape(Class<?> type, Constructor<?> constructor, List<Component> components) {
-
-    /**
-     * Nullable components that replies to frequent commands omit. Reading the first annotation of a process loads 80
-     * classes and generates two at run time.
-     */
-    static final Set<String> OFTEN_ABSENT = Set.of("Partition.offline", "NodeInfo.rack", "Deleted.error");
 
     private static final ClassValue<RecordShape> SHAPES = new ClassValue<>() {
         @Override
@@ -64,15 +57,10 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
         public boolean nullable() {
             var known = nullable;
             if (known == null) {
-                known = OFTEN_ABSENT.contains(key())
-                        || declaration.getAnnotatedType().isAnnotationPresent(Nullable.class);
+                known = declaration.getAnnotatedType().isAnnotationPresent(Nullable.class);
                 nullable = known; // concurrent threads compute the same value
             }
             return known;
-        }
-
-        private String key() {
-            return declaration.getDeclaringRecord().getSimpleName() + "." + name();
         }
 
         /** Its documentation, may be empty. */

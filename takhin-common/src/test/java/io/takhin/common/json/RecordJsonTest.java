@@ -10,6 +10,7 @@ import io.takhin.common.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +107,10 @@ class RecordJsonTest {
                 "{\"name\":\"a\",\"size\":99999999999}",
                 "{\"name\":\"a\",\"size\":1.5}",
                 "null",
+                "{\"name\":\"\\ud800\"}",
+                "{\"name\":\"a\"} {}",
+                "{\"name\":\"a\",}",
+                "{\"name\":\"a\",\"size\":01}",
                 "[".repeat(100))) {
             assertThrows(
                     JsonFormatException.class,
@@ -120,5 +125,28 @@ class RecordJsonTest {
 
     private static String text(byte[] json) {
         return new String(json, StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void refusesMalformedUtf8AndDeepNestingAlsoInIgnoredMembers() {
+        var overlong = "{\"name\":\"\u00c0\u00af\"}".getBytes(StandardCharsets.ISO_8859_1);
+        var deep = bytes("{\"name\":\"a\",\"more\":" + "[".repeat(64) + "]".repeat(64) + "}");
+
+        assertThrows(JsonFormatException.class, () -> RecordJson.read(overlong, Part.class, Unknown.IGNORE));
+        assertThrows(JsonFormatException.class, () -> RecordJson.read(deep, Part.class, Unknown.IGNORE));
+    }
+
+    @Test
+    void carriesTextBeyondJacksonsDefaultLimitAndAnnouncesTheMemoryForIt() {
+        // Given
+        var part = new Part("x".repeat(20_000_001), 1);
+        var announced = new AtomicLong();
+
+        // When
+        var json = RecordJson.toBytes(part, announced::addAndGet);
+
+        // Then
+        assertEquals(part, RecordJson.read(json, Part.class, Unknown.REFUSE));
+        assertTrue(announced.get() >= json.length - 256 && announced.get() < 2L * json.length, announced::toString);
     }
 }

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A growing byte buffer. Used by one thread. */
-public final class ByteSink {
+public final class ByteSink extends OutputStream {
 
     private static final int DIGITS_MAX = 20;
 
@@ -104,5 +104,15 @@ public final class ByteSink {
             rest /= 10;
         }
         size += digits;
+    }
+
+    @Override
+    public void write(int value) {
+        put(value);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+        put(source, offset, length);
     }
 }

@@ -1,12 +1,10 @@
 package io.takhin.cli.record.data;
 
-import io.takhin.common.json.JsonScanner;
-import io.takhin.common.json.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A section of an array, or null, which differs from an empty section. Reused between records. */
-public final class Slice implements JsonScanner.Text {
+public final class Slice {
 
     private static final byte[] NONE = {};
 
@@ -14,7 +12,7 @@ public final class Slice implements JsonScanner.Text {
     private int offset;
     private int length = -1;
 
-    @Override
+    /** Sets the section. */
     public void set(byte[] newArray, int newOffset, int newLength) {
         array = newArray;
         offset = newOffset;

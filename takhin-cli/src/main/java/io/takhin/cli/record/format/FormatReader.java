@@ -6,7 +6,7 @@ import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Window;
 import io.takhin.cli.record.format.Part.Quantity;
-import io.takhin.common.json.JsonScanner;
+import io.takhin.cli.record.json.JsonText;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class FormatReader implements RecordReader {
     private final Part[] parts;
     private final Optional<byte[]> terminator;
     private final NumberReader numbers = new NumberReader();
-    private final JsonScanner json = new JsonScanner();
+
     private final MutableRecord header = new MutableRecord();
     private final Lengths lengths = new Lengths();
     private final boolean lines;
@@ -208,34 +208,15 @@ public final class FormatReader implements RecordReader {
     }
 
     /** A JSON string yields its content, null yields null, and other values yield their source text. */
-    private int json(Window window, Slice into, int at) {
-        json.reset(window.bytes(), at, window.limit());
-        try {
-            byte first = json.peek();
-            int start = json.at();
-            if (first == '"') {
-                json.string(into);
-                return json.at();
-            }
-            json.skipValue();
-            if (json.at() == window.limit() && !window.ended() && first != '{' && first != '[') {
-                throw new MoreNeededException(); // a number may continue
-            }
-            if (first == 'n') {
-                into.setNull();
-            } else {
-                into.set(window.bytes(), start, json.at() - start);
-            }
-            return json.at();
-        } catch (JsonScanner.InvalidException e) {
-            if (!e.isCutOff()) {
-                throw new BadRecordException(e.position(), e.getMessage());
-            }
-            if (!window.ended()) {
-                throw new MoreNeededException();
-            }
-            throw new BadRecordException(window.limit(), "expected the rest of a JSON value");
+    private static int json(Window window, Slice into, int at) {
+        int end = JsonText.readValue(window, at, into);
+        if (end != JsonText.INCOMPLETE) {
+            return end;
         }
+        if (!window.ended()) {
+            throw new MoreNeededException();
+        }
+        throw new BadRecordException(window.limit(), "expected the rest of a JSON value");
     }
 
     private int headers(Window window, Format each, int start, MutableRecord record) {

@@ -1,11 +1,16 @@
 package io.takhin.cli.record.json;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.takhin.cli.record.data.BadRecordException;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Window;
-import io.takhin.common.json.JsonScanner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -17,9 +22,7 @@ public final class JsonlReader implements RecordReader {
 
     private static final byte[] LINE_END = {'\n'};
     private static final int HEADERS_MAX = 100_000;
-
-    private final JsonScanner json = new JsonScanner();
-    private final Slice name = new Slice();
+    private static final String BYTES = "{\"utf8\":...}, {\"b64\":...} or null";
 
     @Override
     public Optional<byte[]> terminator() {
@@ -28,133 +31,138 @@ public final class JsonlReader implements RecordReader {
 
     @Override
     public boolean read(Window window, MutableRecord record) {
-        int end = window.indexOf(LINE_END, window.position());
+        int start = window.position();
+        int end = window.indexOf(LINE_END, start);
         if (end < 0 && !window.ended()) {
             return false;
         }
         int lineEnd = end < 0 ? window.limit() : end;
-        json.reset(window.bytes(), window.position(), lineEnd);
-        try {
-            readRecord(record);
-            json.skipBlanks();
-        } catch (JsonScanner.InvalidException e) {
-            throw new BadRecordException(
-                    e.position(), e.isCutOff() ? "the line ends within the record" : e.getMessage());
-        }
-        if (json.at() < lineEnd) {
-            throw new BadRecordException(json.at(), "expected the end of the line");
+        JsonText.requireUtf8(window.bytes(), start, lineEnd);
+        try (var json = JsonText.parser(window.bytes(), start, lineEnd)) {
+            new Line(json, start).read(record);
+            for (int at = start + (int) json.currentLocation().getByteOffset(); at < lineEnd; at++) {
+                if (" \t\r".indexOf(window.bytes()[at]) < 0) {
+                    throw new BadRecordException(at, "expected the end of the line");
+                }
+            }
+        } catch (JsonEOFException e) {
+            throw new BadRecordException(lineEnd, "the line ends within the record");
+        } catch (JsonProcessingException e) {
+            throw JsonText.invalid(e, start);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         window.position(end < 0 ? lineEnd : lineEnd + 1);
         return true;
     }
 
-    private void readRecord(MutableRecord record) {
-        int start = json.at();
-        boolean valued = false;
-        json.expect('{');
-        for (boolean more = !json.take('}'); more; more = !json.closes('}')) {
-            json.skipBlanks();
-            int at = json.at();
-            json.string(name);
-            json.expect(':');
-            if (is("value")) {
-                valued = true;
-                readBytes(record.value());
-            } else {
-                readOther(record, at);
+    /** The parser of a line that starts at an index of the window. */
+    private record Line(JsonParser json, int start) {
+
+        void read(MutableRecord record) throws IOException {
+            boolean valued = false;
+            expect(JsonToken.START_OBJECT, "'{'");
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                valued |= json.currentName().equals("value");
+                readMember(record);
+            }
+            if (!valued) {
+                throw new BadRecordException(start, "a record without \"value\"; write null for none");
             }
         }
-        if (!valued) {
-            throw new BadRecordException(start, "a record without \"value\"; write null for none");
-        }
-    }
 
-    private void readOther(MutableRecord record, int at) {
-        if (is("key")) {
-            readBytes(record.key());
-        } else if (is("headers")) {
-            readHeaders(record);
-        } else if (is("timestamp")) {
-            record.timestampMs(json.number());
-        } else if (is("partition")) {
-            long partition = json.number();
-            if (partition < 0 || partition > Integer.MAX_VALUE) {
-                throw new BadRecordException(at, "invalid partition");
-            }
-            record.partition((int) partition);
-        } else if (is("topic")) {
-            json.string(record.topic());
-        } else if (is("offset")) {
-            record.offset(json.number());
-        } else if (is("timestampType") || is("schemaVersion")) {
-            json.skipValue();
-        } else {
-            throw new BadRecordException(at, "unknown member \"" + name.text() + "\"");
-        }
-    }
-
-    private void readHeaders(MutableRecord record) {
-        record.clearHeaders();
-        json.expect('[');
-        for (boolean more = !json.take(']'); more; more = !json.closes(']')) {
-            if (record.headerCount() == HEADERS_MAX) {
-                throw new BadRecordException(json.at(), "more than " + HEADERS_MAX + " headers");
-            }
-            int header = record.addHeader();
-            json.expect('[');
-            if (json.peek() == '{') {
-                readBytes(record.headerName(header));
-            } else {
-                json.string(record.headerName(header));
-            }
-            json.expect(',');
-            readBytes(record.headerValue(header));
-            json.expect(']');
-        }
-    }
-
-    private void readBytes(Slice into) {
-        if (json.takeNull()) {
-            into.setNull();
-            return;
-        }
-        int at = json.at();
-        if (!json.take('{')) {
-            throw new BadRecordException(at, "expected {\"utf8\":...}, {\"b64\":...} or null");
-        }
-        json.skipBlanks();
-        json.string(name);
-        boolean base64 = is("b64");
-        if (!base64 && !is("utf8")) {
-            throw new BadRecordException(at, "expected {\"utf8\":...}, {\"b64\":...} or null");
-        }
-        json.expect(':');
-        json.skipBlanks();
-        int textAt = json.at();
-        json.string(into);
-        if (base64) {
-            into.set(decoded(into, textAt));
-        }
-        json.expect('}');
-    }
-
-    private static byte[] decoded(Slice text, int at) {
-        try {
-            return Base64.getDecoder().decode(text.copy());
-        } catch (IllegalArgumentException e) {
-            throw new BadRecordException(at, "invalid base64: " + e.getMessage());
-        }
-    }
-
-    private boolean is(String member) {
-        if (name.length() != member.length()) {
-            return false;
-        }
-        for (int i = 0; i < member.length(); i++) {
-            if (name.array()[name.offset() + i] != member.charAt(i)) {
-                return false;
+        private void readMember(MutableRecord record) throws IOException {
+            int at = position();
+            switch (json.currentName()) {
+                case "value" -> readBytes(json.nextToken(), record.value());
+                case "key" -> readBytes(json.nextToken(), record.key());
+                case "headers" -> readHeaders(record);
+                case "timestamp" -> record.timestampMs(number());
+                case "offset" -> record.offset(number());
+                case "partition" -> {
+                    long partition = number();
+                    if (partition < 0 || partition > Integer.MAX_VALUE) {
+                        throw new BadRecordException(at, "invalid partition");
+                    }
+                    record.partition((int) partition);
+                }
+                case "topic" -> {
+                    expect(JsonToken.VALUE_STRING, "a string");
+                    record.topic().set(JsonText.string(json, position()));
+                }
+                case "timestampType", "schemaVersion" -> {
+                    json.nextToken();
+                    json.skipChildren();
+                }
+                default -> throw new BadRecordException(at, "unknown member \"" + json.currentName() + "\"");
             }
         }
-        return true;
+
+        private void readHeaders(MutableRecord record) throws IOException {
+            record.clearHeaders();
+            expect(JsonToken.START_ARRAY, "'['");
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                if (json.currentToken() != JsonToken.START_ARRAY) {
+                    throw expected("[NAME, VALUE]");
+                }
+                if (record.headerCount() == HEADERS_MAX) {
+                    throw new BadRecordException(position(), "more than " + HEADERS_MAX + " headers");
+                }
+                int header = record.addHeader();
+                switch (json.nextToken()) {
+                    case VALUE_STRING -> record.headerName(header).set(JsonText.string(json, position()));
+                    case START_OBJECT -> readBytes(JsonToken.START_OBJECT, record.headerName(header));
+                    default -> throw expected("the name of a header");
+                }
+                readBytes(json.nextToken(), record.headerValue(header));
+                expect(JsonToken.END_ARRAY, "']'");
+            }
+        }
+
+        private void readBytes(JsonToken first, Slice into) throws IOException {
+            if (first == JsonToken.VALUE_NULL) {
+                into.setNull();
+                return;
+            }
+            int at = position();
+            var form = first == JsonToken.START_OBJECT ? json.nextFieldName() : null;
+            if (!"utf8".equals(form) && !"b64".equals(form)) {
+                throw new BadRecordException(at, "expected " + BYTES);
+            }
+            expect(JsonToken.VALUE_STRING, "a string");
+            into.set("utf8".equals(form) ? JsonText.string(json, position()) : decoded());
+            expect(JsonToken.END_OBJECT, "'}'");
+        }
+
+        private byte[] decoded() throws IOException {
+            try {
+                return Base64.getDecoder().decode(json.getText());
+            } catch (IllegalArgumentException e) {
+                throw new BadRecordException(position(), "invalid base64: " + e.getMessage());
+            }
+        }
+
+        private long number() throws IOException {
+            expect(JsonToken.VALUE_NUMBER_INT, "a whole number");
+            if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+                throw new BadRecordException(position(), "the number is too large");
+            }
+            return json.getLongValue();
+        }
+
+        private void expect(JsonToken token, String what) throws IOException {
+            if (json.nextToken() != token) {
+                throw expected(what);
+            }
+        }
+
+        private BadRecordException expected(String what) {
+            return new BadRecordException(position(), "expected " + what);
+        }
+
+        /** The index of the current token. */
+        private int position() {
+            return start + (int) Math.max(0, json.currentTokenLocation().getByteOffset());
+        }
     }
 }

@@ -1,80 +1,66 @@
 package io.takhin.cli.record.json;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.data.Slice;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** Writes each record as a line of JSON from which {@link JsonlReader} restores the same record. */
 public final class JsonlWriter implements RecordWriter {
 
-    private static final byte[] TOPIC = ascii("{\"topic\":");
-    private static final byte[] PARTITION = ascii(",\"partition\":");
-    private static final byte[] OFFSET = ascii(",\"offset\":");
-    private static final byte[] TIMESTAMP = ascii(",\"timestamp\":");
-    private static final byte[] CREATED = ascii(",\"timestampType\":\"create\",\"key\":");
-    private static final byte[] APPENDED = ascii(",\"timestampType\":\"append\",\"key\":");
-    private static final byte[] VALUE = ascii(",\"value\":");
-    private static final byte[] HEADERS = ascii(",\"headers\":[");
-    private static final byte[] END = ascii("]}\n");
-    private static final byte[] NULL = ascii("null");
-    private static final byte[] UTF8 = ascii("{\"utf8\":");
-    private static final byte[] B64 = ascii("{\"b64\":\"");
-    private static final byte[] B64_END = ascii("\"}");
-
     @Override
     public void write(MutableRecord record, ByteSink out) {
-        out.put(TOPIC);
-        JsonText.writeString(record.topic(), out);
-        out.put(PARTITION);
-        out.putDecimal(record.partition());
-        out.put(OFFSET);
-        out.putDecimal(record.offset());
-        out.put(TIMESTAMP);
-        out.putDecimal(record.timestampMs());
-        out.put(record.stampedByLog() ? APPENDED : CREATED);
-        writeBytes(record.key(), out);
-        out.put(VALUE);
-        writeBytes(record.value(), out);
-        out.put(HEADERS);
-        for (int i = 0; i < record.headerCount(); i++) {
-            if (i > 0) {
-                out.put(',');
+        try (var json = JsonText.generator(out)) {
+            json.writeStartObject();
+            json.writeFieldName("topic");
+            writeName(record.topic(), json);
+            json.writeNumberField("partition", record.partition());
+            json.writeNumberField("offset", record.offset());
+            json.writeNumberField("timestamp", record.timestampMs());
+            json.writeStringField("timestampType", record.stampedByLog() ? "append" : "create");
+            json.writeFieldName("key");
+            writeBytes(record.key(), json);
+            json.writeFieldName("value");
+            writeBytes(record.value(), json);
+            json.writeArrayFieldStart("headers");
+            for (int i = 0; i < record.headerCount(); i++) {
+                json.writeStartArray();
+                writeName(record.headerName(i), json);
+                writeBytes(record.headerValue(i), json);
+                json.writeEndArray();
             }
-            out.put('[');
-            writeName(record.headerName(i), out);
-            out.put(',');
-            writeBytes(record.headerValue(i), out);
-            out.put(']');
+            json.writeEndArray();
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        out.put(END);
+        out.put('\n');
     }
 
-    private static void writeName(Slice name, ByteSink out) {
+    private static void writeName(Slice name, JsonGenerator json) throws IOException {
         if (name.isUtf8()) {
-            JsonText.writeString(name, out);
+            json.writeUTF8String(name.array(), name.offset(), name.size());
         } else {
-            writeBytes(name, out);
+            writeBytes(name, json);
         }
     }
 
-    private static void writeBytes(Slice slice, ByteSink out) {
+    private static void writeBytes(Slice slice, JsonGenerator json) throws IOException {
         if (slice.isNull()) {
-            out.put(NULL);
-        } else if (slice.isUtf8()) {
-            out.put(UTF8);
-            JsonText.writeString(slice, out);
-            out.put('}');
-        } else {
-            out.put(B64);
-            out.put(Base64.getEncoder().encode(slice.copy()));
-            out.put(B64_END);
+            json.writeNull();
+            return;
         }
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+        json.writeStartObject();
+        if (slice.isUtf8()) {
+            json.writeFieldName("utf8");
+            json.writeUTF8String(slice.array(), slice.offset(), slice.size());
+        } else {
+            json.writeFieldName("b64");
+            json.writeBinary(slice.array(), slice.offset(), slice.size());
+        }
+        json.writeEndObject();
     }
 }

@@ -303,4 +303,20 @@ class FormatTest {
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
+
+    @Test
+    void readsJsonScalarsThatTheFormatsOwnTextFollows() throws IOException {
+        // Given
+        var window =
+                new Window(new ByteArrayInputStream("12,truex-1.5e3,\"a\"x".getBytes(StandardCharsets.UTF_8)), 1 << 20);
+        var reader = new FormatReader(Format.parse("%k{json},%v{json}x"));
+        var record = new MutableRecord();
+        window.fill();
+
+        // When, then
+        assertTrue(reader.read(window, record));
+        assertEquals("12 true", record.key().text() + " " + record.value().text());
+        assertTrue(reader.read(window, record));
+        assertEquals("-1.5e3 a", record.key().text() + " " + record.value().text());
+    }
 }

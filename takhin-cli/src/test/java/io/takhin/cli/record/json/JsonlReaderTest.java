@@ -73,8 +73,8 @@ class JsonlReaderTest {
                 "{\"value\":null|13|the line ends within the record",
                 "{\"value\":null} x|15|expected the end of the line",
                 "{\"value\":{\"b64\":\"????\"}}|16|invalid base64: Illegal base64 character 3f",
-                "{\"value\":{\"utf8\":\"\\ud800\"}}|18|half a surrogate pair",
-                "{\"value\":{\"utf8\":\"\\x\"}}|18|unknown escape in a string",
+                "{\"value\":{\"utf8\":\"\\ud800\"}}|17|half a surrogate pair",
+                "{\"value\":{\"utf8\":\"\\x\"}}|19|Unrecognized character escape 'x' (code 120)",
                 "{\"value\":null,\"partition\":-1}|14|invalid partition",
                 "{\"value\":null,\"timestamp\":99999999999999999999}|26|the number is too large",
             })

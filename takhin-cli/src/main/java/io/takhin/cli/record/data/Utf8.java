@@ -1,4 +1,4 @@
-package io.takhin.common.json;
+package io.takhin.cli.record.data;
 
 /** Checks UTF-8 without decoding it. */
 public final class Utf8 {
