@@ -32,10 +32,15 @@
 
     <!-- Tests with this tag run with -Plong, or if they are named with -Dit.test. -->
     <test.excluded>long</test.excluded>
-    <!-- Short tests end before the optimizing compiler pays off. -->
+    <!-- Failsafe ignores -DskipTests unless it is told. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
+    <!-- Only the simulations, which are unit tests with the tag long, run the same code long enough for the optimizing compiler to
+         pay off. In integration tests it would take CPU time from the daemons. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <it.jit>-XX:TieredStopAtLevel=1</it.jit>
     <!-- Each test JVM: what the libraries need of the JDK (shared with the launcher) and a bounded heap. -->
-    <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError ${test.jit}</test.jvm>
+    <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=240m</test.jvm>
 
     <version.archunit>1.5.0</version.archunit>
     <version.avro>1.12.1</version.avro>
@@ -684,7 +689,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm}</argLine>
+          <argLine>${test.jvm} ${test.jit}</argLine>
           <includes>
             <include>**/*Test.java</include>
           </includes>
@@ -701,14 +706,12 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm}</argLine>
+          <argLine>${test.jvm} ${it.jit}</argLine>
           <includes>
             <include>**/*IT.java</include>
           </includes>
           <excludedGroups>${test.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Real processes on a busy machine: a test that passes only when repeated is listed under "Flakes". -->
-          <rerunFailingTestsCount>1</rerunFailingTestsCount>
           <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>junit.jupiter.execution.timeout.default = 600 s</configurationParameters>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the packages, into target/dist.
-#   packaging/build.sh [--fast] [TARGET...]
+#   packaging/build.sh [--fast] [--built] [TARGET...]
 #     image    the application's directory with its own Java runtime and caches, in target/package/app
 #     deb      takhin_<version>_<arch>.deb
 #     tar      takhin-<version>-linux-<arch>.tar.gz
@@ -10,8 +10,9 @@
 #     oci      takhin-<version>-linux-<arch>.oci.tar, a container image; BASE sets the base image
 #     all      deb, tar, single and client, with the SBOM, the licences and SHA256SUMS (the default)
 #   --fast     for tests of the packages: little compression and a short training of the AOT caches, so a daemon warms up more slowly
+#   --built    package the jars that `mvn verify -Prelease` has built in this clone, instead of compiling them again
 # PACKAGE_VERSION overrides the version of the pom. CACHES is a directory with the AOT caches of an earlier build of the
-# same sources: training is not reproducible (ADR 8).
+# same sources: training is not reproducible (docs/design.md, "Packages and start-up").
 # Needs a JDK 25, Maven, gcc, make, binutils, zlib1g-dev and dpkg; for rpm the package rpm, for oci buildah.
 # shellcheck disable=SC2034,SC2154 # the steps use and set them
 set -euo pipefail
@@ -26,6 +27,7 @@ targets=()
 for word in "$@"; do
   case $word in
     --fast) fast=yes ;;
+    --built) built=yes ;;
     image | deb | tar | single | client | rpm | oci) targets+=("$word") ;;
     all) targets+=(deb tar single client) ;;
     *) die "unknown target \"$word\"; see the comment in packaging/build.sh" ;;

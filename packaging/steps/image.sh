@@ -37,7 +37,11 @@ list_files() {
 }
 
 build_image() {
-  run_maven
+  if [[ $built == yes ]]; then
+    copy_jars "$root/takhin-cli/target"
+  else
+    run_maven
+  fi
   compile_picocli
   link_runtime
   build_launcher

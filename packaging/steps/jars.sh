@@ -11,11 +11,16 @@ run_maven() {
     # Also delete the classes: Maven keeps those of deleted sources and resources.
     rm -rf takhin-*/target/quick/classes takhin-cli/target/quick/{lib,sources,sbom.json}
     mvn -q -B -Dstyle.color=never -Dquick -Prelease package >&2 </dev/null 9>&-
-    rm -rf "$work/jars"
-    mkdir -p "$work/jars"
-    cp takhin-cli/target/quick/takhin-cli-*.jar takhin-cli/target/quick/lib/*.jar "$work/jars"
-    cp takhin-cli/target/quick/sources/picocli-*-sources.jar takhin-cli/target/quick/sbom.json "$work"
+    copy_jars takhin-cli/target/quick
   ) 9>"$root/target/app/lock"
+}
+
+copy_jars() { # BUILD_DIRECTORY_OF_THE_CLI
+  [[ -r $1/sbom.json ]] || die "$1 has no sbom.json: run mvn verify -Prelease first"
+  rm -rf "$work/jars"
+  mkdir -p "$work/jars"
+  cp "$1"/takhin-cli-*.jar "$1"/lib/*.jar "$work/jars"
+  cp "$1"/sources/picocli-*-sources.jar "$1/sbom.json" "$work"
 }
 
 # The AOT caches of JDK 25 exclude class files older than Java 6, and picocli's jar has Java 5 class files. So picocli is compiled from source for Java 25.

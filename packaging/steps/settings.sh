@@ -6,6 +6,7 @@ work=$root/target/package
 dist=$root/target/dist
 app=$work/app
 fast=no
+built=no
 
 say() { printf 'packaging: %s\n' "$*" >&2; }
 die() {

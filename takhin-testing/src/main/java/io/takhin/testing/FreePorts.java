@@ -1,34 +1,49 @@
 package io.takhin.testing;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.nio.file.Path;
 
 /**
  * Ports on loopback for daemons that tests start, stop and start again. They lie below the range that the system takes
  * ports for outgoing connections from (32768 to 60999 on Linux): a port out of that range can be taken by any client
- * while its daemon is down. One test process never gets a port twice.
+ * while its daemon is down.
+ *
+ * <p>A port is not bound between this call and the start of its daemon, nor while the daemon is down. So that no other
+ * test takes it then, all test processes of a user count through the range together, in one locked file. Thread-safe.
  */
 public final class FreePorts {
 
     private static final int FIRST = 10_000;
     private static final int COUNT = 20_000;
 
-    private static final AtomicInteger NEXT = new AtomicInteger(new SplittableRandom().nextInt(COUNT));
+    private static final Path COUNTER =
+            Path.of(System.getProperty("java.io.tmpdir"), "takhin-test-ports-" + System.getProperty("user.name"));
 
     private FreePorts() {}
 
     /** A port that nobody listens at now. */
     public static int next() throws IOException {
         for (int tries = 0; tries < COUNT; tries++) {
-            int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);
+            int port = FIRST + count();
             if (isFree(port)) {
                 return port;
             }
         }
         throw new IOException("no port from " + FIRST + " to " + (FIRST + COUNT - 1) + " is free");
+    }
+
+    /** The next number below {@link #COUNT}. Synchronized, because a file lock belongs to the whole process. */
+    private static synchronized int count() throws IOException {
+        try (var file = new RandomAccessFile(COUNTER.toFile(), "rw");
+                var _ = file.getChannel().lock()) {
+            int next = file.length() < Integer.BYTES ? 0 : Math.floorMod(file.readInt() + 1, COUNT);
+            file.seek(0);
+            file.writeInt(next);
+            return next;
+        }
     }
 
     private static boolean isFree(int port) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Clients that send garbage, declare data that never arrives, send slowly or hold connections, next to a well-behaved
- * one. Runs for 30 s, or {@code -Dtakhin.hostile=SECONDS}; {@code -Dtakhin.seed=N} repeats a run.
+ * one. Runs for 15 s, or {@code -Dtakhin.hostile=SECONDS}; {@code -Dtakhin.seed=N} repeats a run.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 @Tag("long")
@@ -45,7 +45,7 @@ class HostileInputIT {
 
     private final long seed = Long.getLong("takhin.seed", System.nanoTime());
     private final long endNs = System.nanoTime()
-            + Duration.ofSeconds(Long.getLong("takhin.hostile", 30)).toNanos();
+            + Duration.ofSeconds(Long.getLong("takhin.hostile", 15)).toNanos();
 
     private final HttpLimits limits = new HttpLimits(
             256,

@@ -86,9 +86,7 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Kills a node. */
     void kill(int id) throws InterruptedException {
-        var process = nodes.process(id);
-        process.destroyForcibly();
-        process.waitFor(10, TimeUnit.SECONDS);
+        nodes.kill(id);
     }
 
     /** Ends a node in order, and waits until it has. */

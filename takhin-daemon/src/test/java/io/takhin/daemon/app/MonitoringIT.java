@@ -39,10 +39,12 @@ class MonitoringIT {
     private static final Pattern ALERT = Pattern.compile(" - alert: (\\w+)");
 
     /**
-     * Thresholds that take an hour, thousands of entries or of files, or many slow logins to exceed, and lower ones.
+     * Thresholds that take up to an hour, thousands of entries or of files, or many slow logins to exceed, and lower
+     * ones.
      */
     private static final Map<String, String> LOWERED = Map.of(
             " > 3600'", " > 1'",
+            " > 900'", " > 1'",
             " > 10000'", " > 0'",
             " > 0.2'", " > 0'",
             " > 50'", " > 0'",
@@ -61,6 +63,8 @@ class MonitoringIT {
         try (var cluster = new ClusterProcesses(directory, 3);
                 var trouble = new NodeTrouble(cluster)) {
             // Given
+            var backup = Files.createDirectory(directory.resolve("backup"));
+            cluster.set("TAKHIN_BACKUP_URL", backup.toUri().toString());
             trouble.start();
             cluster.call(1, SecurityMethods.CA_CREATE, new CaCreate.Request());
             var nodes = List.of(cluster.admin(1), cluster.admin(2), cluster.admin(3));
@@ -118,11 +122,15 @@ class MonitoringIT {
             commit(cluster);
             cluster.call(1, AdminMethods.SNAPSHOT_CREATE, new SnapshotCreate.Request("", false));
             var missing = new ArrayList<>(expressions);
-            cluster.await("data for " + expressions, () -> {
-                var _ = producer.send(new ProducerRecord<>("orders", "more"));
-                missing.removeIf(prometheus::hasData);
-                return missing.isEmpty();
-            });
+            try {
+                cluster.await("data for each expression", () -> {
+                    var _ = producer.send(new ProducerRecord<>("orders", "more"));
+                    missing.removeIf(prometheus::hasData);
+                    return missing.isEmpty();
+                });
+            } catch (AssertionError e) {
+                throw new AssertionError("no data for " + missing, e);
+            }
         }
     }
 

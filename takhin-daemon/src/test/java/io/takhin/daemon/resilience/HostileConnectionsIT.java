@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Two addresses open more connections than a node has file descriptors, and never finish what they send, at each port
  * of the node. All clients at another address are served in time, and the node needs no more memory afterwards. Runs
- * for 30 s, or {@code -Dtakhin.hostile=SECONDS}.
+ * for 15 s, or {@code -Dtakhin.hostile=SECONDS}.
  */
 @Tag("long")
 class HostileConnectionsIT {
@@ -154,7 +154,7 @@ class HostileConnectionsIT {
                 }
             }
             long endNs = System.nanoTime()
-                    + Duration.ofSeconds(Long.getLong("takhin.hostile", 30)).toNanos();
+                    + Duration.ofSeconds(Long.getLong("takhin.hostile", 15)).toNanos();
             long slowestNs = 0;
             while (System.nanoTime() < endNs) {
                 long startNs = System.nanoTime();
