@@ -128,7 +128,7 @@ static uint64_t online_processors(void) {
 }
 
 /* With few processors, a concurrent collector takes processor time from the application; see the figures in
- * docs/adr/0017-few-processors.md. A collector in TAKHIN_JAVA_OPTS replaces this choice, because the JVM accepts only one. */
+ * docs/adr/0025-jvm-options.md. A collector in TAKHIN_JAVA_OPTS replaces this choice, because the JVM accepts only one. */
 static void add_jvm_of_size(struct arguments *arguments, const char *user_options) {
     bool few = processor_limit(SELF_CGROUP, CGROUP_ROOT, online_processors()) < PROCESSORS_MANY;
     add_heap(arguments, few && !chooses_collector(user_options));

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that all classes in ARCHITECTURE.md and CONTRIBUTING.md exist, and that the former names every package of the
- * daemon.
+ * Checks that all classes in ARCHITECTURE.md, CONTRIBUTING.md and docs/design.md exist, and that the first names every
+ * package of the daemon.
  */
 class ArchitecturePageTest {
 
@@ -24,7 +24,8 @@ class ArchitecturePageTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+/)?([A-Z][a-z]+[A-Za-z]*)(?:[.(][^`]*)?`");
-    private static final Set<String> OF_OTHERS = Set.of("UnifiedLog", "Optional", "Thread");
+    private static final Set<String> OF_OTHERS =
+            Set.of("UnifiedLog", "Optional", "Thread", "RuntimeException", "Error");
 
     private final String page;
 
@@ -33,7 +34,7 @@ class ArchitecturePageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md"})
+    @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md", "docs/design.md"})
     void everyClassThatItNamesExists(String name) throws IOException {
         // Given
         var text = Files.readString(ROOT.resolve(name));

@@ -1,5 +1,6 @@
 package io.takhin.cli.reference;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,39 +9,35 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The page docs/adr/README.md: a line for each decision record, with its title and its status. */
+/** The page docs/adr/README.md: a line for each decision record, with its title. */
 final class DecisionIndex {
 
     private static final Pattern FILE = Pattern.compile("(\\d{4})-.*\\.md");
-    private static final Pattern REPLACED =
-            Pattern.compile("^Status: .*?((?:partly )?replaced\\b.*?)\\.?$", Pattern.MULTILINE);
 
     private static final String INTRODUCTION = """
         # Decisions
 
-        Each record gives the reasons of a decision at the time it was made. Its content is not changed later: if a decision no longer holds, or only in part, the status at the top of the record says
-        which one replaces it. This page is generated from the titles and the status lines.
+        [docs/design.md](../design.md) describes the design and its reasons. These records add details and measurements for single decisions. All of them hold as written: a record
+        that no longer does is corrected or deleted, which explains the gaps in the numbers. This page is generated from their titles.
 
-        | | decision | status |
-        |---|---|---|
+        | | decision |
+        |---|---|
         """;
 
     private DecisionIndex() {}
 
-    /** The index of the records in a directory, which must have the numbers from 1 on without a gap. */
+    /** The index of the records in a directory, none of which may be marked as replaced. */
     static String of(Path directory) throws IOException {
         var text = new StringBuilder(INTRODUCTION);
-        int number = 0;
         for (var file : records(directory)) {
-            number++;
             var name = file.getFileName().toString();
-            assertTrue(name.startsWith("%04d-".formatted(number)), () -> name + " does not have the next number");
+            int number = Integer.parseInt(name.substring(0, 4));
             var record = Files.readString(file);
+            assertFalse(record.contains("\nStatus:"), () -> name + " has a status: correct or delete it instead");
             var heading = record.lines().findFirst().orElse("");
             var start = "# " + number + ". ";
             assertTrue(heading.startsWith(start), () -> name + " does not begin with \"" + start + "\"");
-            text.append("| [%d](%s) | %s | %s |\n"
-                    .formatted(number, name, heading.substring(start.length()), status(record)));
+            text.append("| [%d](%s) | %s |\n".formatted(number, name, heading.substring(start.length())));
         }
         return text.toString();
     }
@@ -52,10 +49,5 @@ final class DecisionIndex {
                     .sorted()
                     .toList();
         }
-    }
-
-    private static String status(String record) {
-        var replaced = REPLACED.matcher(record);
-        return replaced.find() ? replaced.group(1) : "in force";
     }
 }

@@ -6,7 +6,7 @@ import io.takhin.daemon.cluster.RaftOptions;
 /** The permanent number of data groups of a new cluster. */
 final class DataGroups {
 
-    /** With fewer processors, the overhead of several groups exceeds the benefit of a second leader (ADR 21). */
+    /** With fewer processors, the overhead of several groups exceeds the benefit of a second leader. */
     private static final int PROCESSORS_MANY = 4;
 
     /** The expected size of a cluster that starts with one voter. */

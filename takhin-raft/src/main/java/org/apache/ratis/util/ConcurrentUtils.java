@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Replaces Ratis's interface of this name, which creates its thread pools. A task that a log's writing thread submits
  * to a pool runs directly in that thread. So a follower answers the leader without waking another thread
- * (docs/adr/0023-fewer-threads-for-an-entry.md).
+ * (docs/adr/0020-raft-log-files.md).
  */
 @NullMarked
 public interface ConcurrentUtils {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Replaces Ratis's interface of this name. Ratis interns the instances in a map of weak references and looks one up
  * about ten times for each entry, and the garbage collector has to process all of these references
- * (docs/adr/0024-entries-on-the-heap.md).
+ * (docs/adr/0020-raft-log-files.md).
  */
 @NullMarked
 public interface TermIndex extends Comparable<TermIndex> {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Ratis fills the file with zeros before each entry; this class writes zeros only ahead of small entries
- *       (docs/adr/0019-raft-log-without-zeros.md).
+ *       (docs/adr/0020-raft-log-files.md).
  *   <li>It overwrites purged files instead of allocating new ones. A header and salted checksums distinguish new
  *       entries from the old contents ({@link SegmentHeader}).
  * </ul>

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The queue of writes to a Raft group's log, executed in order, by one thread at a time. A thread that appends within
  * {@link LogWriting#inCallerThread} executes them itself unless another thread is doing so. For all other appends there
- * is a writer thread (docs/adr/0023-fewer-threads-for-an-entry.md).
+ * is a writer thread (docs/adr/0020-raft-log-files.md).
  */
 @NullMarked
 final class LogQueue {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces Ratis's class of this name: the index of a log file and a cache of its entries. Ratis keeps all entries of
  * the open file on the heap, each as some fourteen objects that the garbage collector has to copy. This class caches
  * the entries that are not synced yet and the newest ones, which followers and the state machine will read next. Older
- * entries are read from the file (docs/adr/0024-entries-on-the-heap.md).
+ * entries are read from the file (docs/adr/0020-raft-log-files.md).
  *
  * <p>Callers must hold the log's lock, except for {@link #loadCache}, {@link #onDisk} and the sizes, which are
  * thread-safe.

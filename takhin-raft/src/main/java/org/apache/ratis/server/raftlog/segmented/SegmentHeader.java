@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
  * </pre>
  *
  * <p>The salt distinguishes the file's entries from older ones on the same blocks: the checksum of each entry is XORed
- * with it (docs/adr/0020-raft-log-over-old-files.md). For an entry that was written when all earlier entries were
- * synced, it is the salt's complement.
+ * with it (docs/adr/0020-raft-log-files.md). For an entry that was written when all earlier entries were synced, it is
+ * the salt's complement.
  *
  * @param plain whether it is Ratis's own header; entries then have plain checksums
  * @param closed whether the file was closed after everything in it had been synced
