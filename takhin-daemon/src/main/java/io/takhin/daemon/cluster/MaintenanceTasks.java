@@ -6,6 +6,7 @@ import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.Subscription;
@@ -80,6 +81,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 () -> groups.all().forEach(group -> group.states().snapshot()));
         every(options.tuning().retentionInterval(), "retention", () -> onEachLed(this::retain));
         every(options.tuning().retentionInterval(), "forget producers", () -> onEachLed(this::forget));
+        every(Duration.ofMillis(500), "evict producers", this::evict);
     }
 
     /** Starts no more tasks; those that run continue. */
@@ -130,12 +132,33 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     }
 
     private void forget(DataGroupMember group) {
-        long before = clock.millis()
-                - groups.producers().expiry(options.tuning().producerExpiry()).toMillis();
         var image = group.machine().image();
+        long before = clock.millis()
+                - groups.producers()
+                        .expiry(image, options.tuning().producerExpiry())
+                        .toMillis();
         boolean any = image.partitions().anyMatch(id -> image.producers(id).anySilentSince(before));
         if (any) {
             propose(group, new DataCommand.ForgetProducers(before));
+        }
+    }
+
+    /** Waits for each command, so that the next run sees its effect. One that fails is proposed again then. */
+    private void evict() {
+        if (groups.data().stream().anyMatch(RaftReplica::leads)) {
+            groups.producers()
+                    .eviction()
+                    .ifPresent(command -> onEachLed(group -> {
+                        var image = group.machine().image();
+                        if (image.featureLevel() >= FeatureLevel.PRODUCER_EVICTION
+                                && image.partitions()
+                                        .anyMatch(
+                                                id -> image.producers(id).anySilentSince(command.shortenBeforeMs()))) {
+                            var _ = group.client()
+                                    .command(DataGroup.toBytes(command), TIMEOUT)
+                                    .join();
+                        }
+                    }));
         }
     }
 

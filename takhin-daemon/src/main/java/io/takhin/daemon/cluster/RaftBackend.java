@@ -262,6 +262,11 @@ public final class RaftBackend implements Backend {
     }
 
     @Override
+    public CompletableFuture<Outcome<List<ActiveProducer>>> transactionalProducers(PartitionId partition) {
+        return requests.transactionalProducers(partition);
+    }
+
+    @Override
     public CompletableFuture<Outcome<List<ActiveProducer>>> producers(PartitionId partition) {
         return open(() -> requests.producers(partition));
     }

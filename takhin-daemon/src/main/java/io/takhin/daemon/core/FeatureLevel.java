@@ -27,6 +27,12 @@ public final class FeatureLevel {
     /** The newest level that this release supports. */
     public static final int NEWEST = 6;
 
+    /** The first level at which snapshots have producers in packed form, and a leader can evict idle ones. */
+    public static final int PRODUCER_EVICTION = 6;
+
+    /** The first level at which an entry that is too large for the Raft log is replicated in parts. */
+    public static final int ENTRIES_IN_PARTS = 6;
+
     private FeatureLevel() {}
 
     /**

@@ -11,13 +11,13 @@ public enum MemoryShare {
     /** Requests of Kafka clients, from their first byte until they are answered. */
     KAFKA_REQUESTS(20),
     /** Messages between nodes while they are received. */
-    PEER_MESSAGES(10),
+    PEER_MESSAGES(7),
     /** Partitions in the fetch sessions of consumers. */
     FETCH_SESSIONS(2),
     /** Requests of the admin RPC, parsed, and large replies, until they are sent. */
     ADMIN_REQUESTS(4),
     /** Batches of produce streams, from their first byte until they are acknowledged. */
-    PRODUCE_STREAMS(5),
+    PRODUCE_STREAMS(4),
     /** Read buffers of consume streams. */
     CONSUME_STREAMS(5),
     /** The largest batch that compaction decompresses; up to three copies exist while it is rewritten. */
@@ -27,7 +27,7 @@ public enum MemoryShare {
     /** Transactional ids. */
     TRANSACTION_STATE(3),
     /** Idempotent producers that the partitions remember. */
-    PRODUCER_STATE(6);
+    PRODUCER_STATE(10);
 
     private static final int PERCENT = 100;
 

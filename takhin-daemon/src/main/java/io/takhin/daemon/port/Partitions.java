@@ -29,6 +29,11 @@ public interface Partitions extends ClusterState {
     /** The producers in the partition's log, in no particular order. */
     CompletableFuture<Outcome<List<ActiveProducer>>> producers(PartitionId partition);
 
+    /** Like {@link #producers}, but may omit those without a recent transaction, of which there can be very many. */
+    default CompletableFuture<Outcome<List<ActiveProducer>>> transactionalProducers(PartitionId partition) {
+        return producers(partition);
+    }
+
     /**
      * The state of a partition on this node; does not block. Offsets are -1 if this node has no replica of it, see
      * {@link #fetchStatus}.

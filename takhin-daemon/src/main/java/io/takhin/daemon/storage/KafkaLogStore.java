@@ -80,11 +80,21 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
     }
 
     KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit limit, Time time) {
+        this(options, rules, limit, time, false);
+    }
+
+    /** With {@code transactionalOnly}, the logs keep no state of producers that are only idempotent. */
+    KafkaLogStore(
+            StorageOptions options,
+            KafkaTopicConfigRules rules,
+            ProducerLimit limit,
+            Time time,
+            boolean transactionalOnly) {
         this.options = options;
         this.rules = rules;
         this.trash = new TrashDirectory(options.directory(), scheduler, time);
-        this.opener = new LogOpener(options, rules, time);
-        var producers = new LogProducers(limit, options.producerIdExpiry());
+        this.opener = new LogOpener(options, rules, time, transactionalOnly);
+        var producers = new LogProducers(limit, options.producerIdExpiry(), transactionalOnly);
         this.appender = new LogAppender(options.decompressedBytesMax(), producers);
         this.files = new StoreCheckpoints(options.directory());
         this.flusher = new LogFlusher(options.directory());

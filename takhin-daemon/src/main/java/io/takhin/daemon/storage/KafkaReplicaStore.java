@@ -52,8 +52,8 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     private static final Duration NEVER = Duration.ofDays(365_000);
 
     /**
-     * The data group decides about producers. Their state in the log is used only while a transaction is open, when it
-     * does not expire, and to describe them.
+     * The data group decides about producers. The logs keep only transactional ones, for the last stable offset and the
+     * checks of markers. Those with an open transaction do not expire.
      */
     static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
 
@@ -62,15 +62,20 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
 
     /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
     public KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules) {
-        this(options, rules, PRODUCER_EXPIRY);
+        this(options, rules, PRODUCER_EXPIRY, Time.SYSTEM, true);
     }
 
     /** Creates a store for logs that were written without consensus, whose producers are read from them. */
     public KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Duration producerExpiry) {
-        this(options, rules, producerExpiry, Time.SYSTEM);
+        this(options, rules, producerExpiry, Time.SYSTEM, false);
     }
 
-    KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Duration producerExpiry, Time time) {
+    KafkaReplicaStore(
+            StorageOptions options,
+            KafkaTopicConfigRules rules,
+            Duration producerExpiry,
+            Time time,
+            boolean transactionalOnly) {
         super(
                 new StorageOptions(
                         options.directory(),
@@ -85,7 +90,8 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
                         options.scrubBytesPerSecond()),
                 rules,
                 ProducerLimit.none(),
-                time);
+                time,
+                transactionalOnly);
         this.validator = new AppendValidator(options.decompressedBytesMax(), time);
     }
 

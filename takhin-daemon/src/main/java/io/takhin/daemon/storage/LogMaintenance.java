@@ -33,7 +33,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
     /** Files and mappings of a segment are released after it was idle for one to two intervals. */
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    private static final Duration PRODUCER_CHECK_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration PRODUCER_CHECK_INTERVAL = Duration.ofSeconds(10);
 
     /** For how long reads do not verify new records. */
     private static final Duration UNVERIFIED_MAX_AGE = Duration.ofMinutes(1);

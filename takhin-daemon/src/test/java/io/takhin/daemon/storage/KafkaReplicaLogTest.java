@@ -8,6 +8,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Records;
+import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -273,12 +274,39 @@ class KafkaReplicaLogTest {
     }
 
     @Test
+    void leavesProducersWithoutTransactionsToTheDataGroup() throws IOException {
+        // Given
+        try (var store = open(List.of())) {
+            store.create(TOPIC);
+            var record = new SimpleRecord(new byte[1]);
+
+            // When
+            log(store)
+                    .appendCommitted(
+                            MemoryRecords.withIdempotentRecords(0, Compression.NONE, 7, (short) 0, 0, 1, record)
+                                    .buffer());
+            log(store)
+                    .appendCommitted(
+                            MemoryRecords.withTransactionalRecords(1, Compression.NONE, 8, (short) 0, 0, 1, record)
+                                    .buffer());
+
+            // Then
+            assertEquals(
+                    List.of(8L),
+                    log(store).producers().stream()
+                            .map(ActiveProducer::producerId)
+                            .toList());
+            assertEquals(1, log(store).lastStableOffset());
+        }
+    }
+
+    @Test
     void forgetsIdleProducers() throws IOException {
         // Given
         var time = new ManualTime();
         var options = StorageOptions.in(directory);
         try (var store = new KafkaReplicaStore(
-                options, new KafkaTopicConfigRules(Map.of()), KafkaReplicaStore.PRODUCER_EXPIRY, time)) {
+                options, new KafkaTopicConfigRules(Map.of()), KafkaReplicaStore.PRODUCER_EXPIRY, time, false)) {
             store.open(List.of(), (_, _) -> {});
             store.create(TOPIC);
             var record = new SimpleRecord(time.milliseconds(), new byte[1]);

@@ -247,7 +247,8 @@ class StartAtCheckpointTest {
                 StorageOptions.in(directory),
                 new KafkaTopicConfigRules(Map.of()),
                 KafkaReplicaStore.PRODUCER_EXPIRY,
-                new ManualTime());
+                new ManualTime(),
+                true);
         assertEquals(
                 Map.of(), store.openAll(endOffsets.isEmpty() ? List.of() : List.of(TOPIC), endOffsets, (_, _) -> {}));
         return store;

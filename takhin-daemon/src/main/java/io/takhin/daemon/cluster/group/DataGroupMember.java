@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.group;
 
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
-import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
@@ -17,13 +16,14 @@ import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.BatchHeader;
-import io.takhin.daemon.memory.ProducerLimit;
+import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import io.takhin.raft.group.RaftNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A data group on this node; appends to its partitions are submitted here. Thread-safe. */
@@ -33,7 +33,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     private final LeaderWait leaderWait;
     private final Signals signals;
     private final Replicas replicas;
-    private final ProducerLimit producers;
+    private final ProducerMemory producers;
     private final ProducerStarts starts = new ProducerStarts(System::nanoTime);
     private volatile long electedNanos = System.nanoTime();
     private volatile long leaderNanos = electedNanos;
@@ -45,7 +45,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             Clock clock,
             Signals signals,
             Replicas replicas,
-            ProducerLimit producers) {
+            ProducerMemory producers) {
         super(replica, node, peers);
         this.signals = signals;
         this.replicas = replicas;
@@ -74,15 +74,10 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
      * Proposes validated batches, see {@link Proposer#append}. Refuses those of new producers if there are too many.
      */
     public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
-        if (batches.origin() != AppendOrigin.CLIENT) {
-            return proposer.append(partition, batches);
-        }
-        var known = machine().image().producers(partition).byId();
-        return then(
-                producers.reserve(batches.batches(), known),
-                added -> added == 0
-                        ? proposer.append(partition, batches)
-                        : proposer.append(partition, batches).whenComplete((_, _) -> producers.release(added)));
+        var refusal = batches.origin() == AppendOrigin.CLIENT
+                ? producers.refusal(machine().image(), partition, batches.batches())
+                : Optional.<Rejection>empty();
+        return refusal.isPresent() ? refused(refusal.get()) : proposer.append(partition, batches);
     }
 
     /** Proposes an append that a peer forwarded, with the same checks as one from a client. */

@@ -7,7 +7,7 @@ import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.memory.ProducerLimit;
+import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
@@ -43,7 +43,7 @@ public final class RaftGroups {
     private final Replicas replicas;
     private final RaftNode node;
     private final PeerClient peers;
-    private final ProducerLimit producers;
+    private final ProducerMemory producers;
     private final Signals signals;
     private final Function<RaftGroupReplica<DataGroup>, DataGroupMember> members;
 
@@ -51,14 +51,16 @@ public final class RaftGroups {
     public RaftGroups(RaftGroupReplicas replicas, RaftNode node, Peers peers, Clock clock, StateLimit producerState) {
         this.node = node;
         this.peers = peers.client();
-        this.producers = new ProducerLimit(producerState);
+        this.producers = new ProducerMemory(
+                producerState,
+                () -> data.values().stream()
+                        .map(group -> group.machine().image())
+                        .toList());
         this.metadata = new RaftGroupMember<>(replicas.metadata(), node, peers);
         this.members = replica ->
                 new DataGroupMember(replica, node, peers, clock, replicas.signals(), replicas.replicas(), producers);
         replicas.data().forEach(this::add);
-        producers.add(() -> data.values().stream()
-                .mapToLong(group -> group.machine().image().producerCount())
-                .sum());
+
         this.replicas = replicas.replicas();
         this.signals = replicas.signals();
         this.replicas.movesIf(
@@ -125,7 +127,7 @@ public final class RaftGroups {
     }
 
     /** The limit on the producers of all data groups. */
-    public ProducerLimit producers() {
+    public ProducerMemory producers() {
         return producers;
     }
 

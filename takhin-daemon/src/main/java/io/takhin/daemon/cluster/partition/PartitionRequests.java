@@ -4,6 +4,7 @@ import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
+import io.takhin.common.config.Limit;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.DataGroup;
@@ -30,6 +31,8 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -43,6 +46,11 @@ public final class PartitionRequests {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRequests.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Limit(
+            of = "Producers of a partition in a response to DescribeProducers, besides those with recent transactions",
+            value = "those with the lowest ids are omitted")
+    private static final int DESCRIBED_PRODUCERS_MAX = 50_000;
 
     private final PartitionLookup partitions;
     private final RemotePartitions elsewhere;
@@ -110,8 +118,36 @@ public final class PartitionRequests {
                 id,
                 PartitionQuery.Producers::new,
                 PartitionQueryHandler::producers,
+                open -> submit(id, "lookup of producers", () -> Outcome.done(allProducers(open, id))));
+    }
+
+    /** See {@link io.takhin.daemon.port.Partitions#transactionalProducers}. */
+    public CompletableFuture<Outcome<List<ActiveProducer>>> transactionalProducers(PartitionId id) {
+        return at(
+                id,
+                PartitionQuery.Producers::new,
+                PartitionQueryHandler::producers,
                 open -> submit(
                         id, "lookup of producers", () -> Outcome.done(open.log().producers())));
+    }
+
+    /** The log knows the producers with recent transactions, and the data group all others. */
+    private static List<ActiveProducer> allProducers(PartitionLookup.Open open, PartitionId id) {
+        var all = new TreeMap<Long, ActiveProducer>();
+        for (var entry : open.group().machine().image().producers(id).byId().entrySet()) {
+            var state = entry.getValue();
+            int lastSequence =
+                    state.batches().isEmpty() ? -1 : state.batches().getLast().lastSequence();
+            all.put(
+                    entry.getKey(),
+                    new ActiveProducer(
+                            entry.getKey(), state.epoch(), lastSequence, state.lastSeenMs(), -1, OptionalLong.empty()));
+            if (all.size() > DESCRIBED_PRODUCERS_MAX) {
+                all.pollFirstEntry();
+            }
+        }
+        open.log().producers().forEach(producer -> all.put(producer.producerId(), producer));
+        return List.copyOf(all.values());
     }
 
     /** The state of a partition, from its leader if this node has no replica. */

@@ -12,6 +12,7 @@ import java.util.zip.CRC32C;
  * @param position start of the batch in its buffer
  * @param sizeBytes its size, header included
  * @param control whether it contains a transaction marker
+ * @param transactional whether it belongs to a transaction
  * @param lastOffsetDelta the last record's offset minus the first's
  * @param producerId the producer, -1 for none
  * @param baseSequence the first record's sequence number, -1 for none
@@ -20,6 +21,7 @@ public record BatchHeader(
         int position,
         int sizeBytes,
         boolean control,
+        boolean transactional,
         int lastOffsetDelta,
         long producerId,
         short producerEpoch,
@@ -63,6 +65,7 @@ public record BatchHeader(
                 at,
                 (int) size,
                 (batches.getShort(at + BatchFormat.ATTRIBUTES) & BatchFormat.CONTROL) != 0,
+                (batches.getShort(at + BatchFormat.ATTRIBUTES) & BatchFormat.TRANSACTIONAL) != 0,
                 batches.getInt(at + BatchFormat.LAST_OFFSET_DELTA),
                 batches.getLong(at + BatchFormat.PRODUCER_ID),
                 batches.getShort(at + BatchFormat.PRODUCER_EPOCH),

@@ -70,6 +70,17 @@ public sealed interface DataCommand {
     record ForgetProducers(long silentSinceBeforeMs) implements DataCommand {}
 
     /**
+     * Frees memory of producers that have not expired yet. Times are in ms since the epoch. Needs
+     * {@link io.takhin.daemon.core.FeatureLevel#PRODUCER_EVICTION}.
+     *
+     * @param shortenBeforeMs producers that have been idle since before this time keep the offsets of their newest
+     *     batch only
+     * @param evictBeforeMs those of them that have been idle since before this time are removed, see
+     *     {@link EvictedProducers}
+     */
+    record EvictProducers(long shortenBeforeMs, long evictBeforeMs) implements DataCommand {}
+
+    /**
      * The start of a partition.
      *
      * @param id the topic

@@ -18,25 +18,28 @@ import org.pcollections.PMap;
  */
 public final class DataGroupImage {
 
+    /** The memory for a producer while snapshots have it as JSON, and other nodes may have it as objects. */
+    private static final long UNPACKED_PRODUCER_BYTES = 1 << 10;
+
     private final int group;
     private final int featureLevel;
     private final PMap<TopicId, Placed> topics;
     /** The partitions whose state is not {@link PartitionState#EMPTY}. */
     private final PMap<PartitionId, PartitionState> partitions;
-    /** The sum over all partitions. */
-    private final long producerCount;
+    /** The sum of {@link #bytesOf} over all partitions. */
+    private final long producerBytes;
 
     private DataGroupImage(
             int group,
             int featureLevel,
             PMap<TopicId, Placed> topics,
             PMap<PartitionId, PartitionState> partitions,
-            long producerCount) {
+            long producerBytes) {
         this.group = group;
         this.featureLevel = featureLevel;
         this.topics = topics;
         this.partitions = partitions;
-        this.producerCount = producerCount;
+        this.producerBytes = producerBytes;
     }
 
     /**
@@ -64,7 +67,10 @@ public final class DataGroupImage {
 
     /** A copy at another feature level. */
     public DataGroupImage at(int newFeatureLevel) {
-        return new DataGroupImage(group, newFeatureLevel, topics, partitions, producerCount);
+        long bytes = partitions.values().stream()
+                .mapToLong(state -> bytesOf(state.producers(), newFeatureLevel))
+                .sum();
+        return new DataGroupImage(group, newFeatureLevel, topics, partitions, bytes);
     }
 
     /** The topics with partitions in this group. */
@@ -100,9 +106,20 @@ public final class DataGroupImage {
         return partitions.getOrDefault(partition, PartitionState.EMPTY);
     }
 
-    /** The number of producers that the partitions remember; one counts in each partition that it has written to. */
-    public long producerCount() {
-        return producerCount;
+    /** The memory for the producers of all partitions, in bytes. */
+    public long producerBytes() {
+        return producerBytes;
+    }
+
+    /** The memory for the producers of a partition, in bytes. */
+    public long producerBytes(PartitionId partition) {
+        return bytesOf(producers(partition), featureLevel);
+    }
+
+    private static long bytesOf(Producers producers, int level) {
+        return level >= FeatureLevel.PRODUCER_EVICTION
+                ? producers.byId().packedBytes()
+                : producers.byId().size() * UNPACKED_PRODUCER_BYTES;
     }
 
     /** A partition's producers. */
@@ -123,7 +140,7 @@ public final class DataGroupImage {
                 featureLevel,
                 topics.plus(topic.id(), new Placed(topic, metadataIndex)),
                 partitions,
-                producerCount);
+                producerBytes);
         // Topics never shrink, but an entry may say so. Partitions that a snapshot would not include must be
         // removed.
         var gone = topic(topic.id()).stream()
@@ -139,14 +156,13 @@ public final class DataGroupImage {
         if (gone == null) {
             return this;
         }
-        return new DataGroupImage(group, featureLevel, topics.minus(id), partitions, producerCount)
+        return new DataGroupImage(group, featureLevel, topics.minus(id), partitions, producerBytes)
                 .without(partitionsOf(gone.topic).toList());
     }
 
     private DataGroupImage without(List<PartitionId> gone) {
-        long producers =
-                gone.stream().mapToLong(id -> producers(id).byId().size()).sum();
-        return new DataGroupImage(group, featureLevel, topics, partitions.minusAll(gone), producerCount - producers);
+        long producers = gone.stream().mapToLong(this::producerBytes).sum();
+        return new DataGroupImage(group, featureLevel, topics, partitions.minusAll(gone), producerBytes - producers);
     }
 
     /** A copy with another state of a partition. */
@@ -156,9 +172,7 @@ public final class DataGroupImage {
                 featureLevel,
                 topics,
                 state.equals(PartitionState.EMPTY) ? partitions.minus(partition) : partitions.plus(partition, state),
-                producerCount
-                        - producers(partition).byId().size()
-                        + state.producers().byId().size());
+                producerBytes - producerBytes(partition) + bytesOf(state.producers(), featureLevel));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.takhin.daemon.core.replica.Producers.Plan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +86,8 @@ public final class DataMachine {
             var headers = BatchHeader.readAll(item.batches());
             var refusal = refusal(next, partition, item.batches(), headers);
             var plan = refusal == null
-                    ? before.producers().plan(headers, item.origin(), before.endOffset(), entry.nowMs())
+                    ? before.producers()
+                            .plan(headers, item.origin(), before.endOffset(), entry.nowMs(), image.featureLevel())
                     : new Plan.Refused(refusal);
             partitions.add(partition);
             outcomes.add(
@@ -150,15 +152,23 @@ public final class DataMachine {
             case DataCommand.Retain(var starts) -> retain(image, index, starts);
             case DataCommand.Release(var partitions) -> release(image, index, partitions);
             case DataCommand.Adopt adopt -> adopt(image, index, adopt);
-            case DataCommand.ForgetProducers(var before) -> {
-                var next = image;
-                for (var partition : image.partitions().toList()) {
-                    var state = next.partition(partition);
-                    next = next.with(partition, state.with(state.producers().without(before)));
+            case DataCommand.ForgetProducers(var before) -> changeProducers(image, index, all -> all.without(before));
+            case DataCommand.EvictProducers evict -> {
+                if (image.featureLevel() < FeatureLevel.PRODUCER_EVICTION) {
+                    throw new IllegalArgumentException("the cluster's feature level does not have this command");
                 }
-                yield done(next, List.of(), CommandReply.value(0, index));
+                yield changeProducers(image, index, all -> all.after(evict));
             }
         };
+    }
+
+    private static Applied changeProducers(DataGroupImage image, long index, UnaryOperator<Producers> change) {
+        var next = image;
+        for (var partition : image.partitions().toList()) {
+            var state = next.partition(partition);
+            next = next.with(partition, state.with(change.apply(state.producers())));
+        }
+        return done(next, List.of(), CommandReply.value(0, index));
     }
 
     private static Applied release(DataGroupImage image, long index, List<PartitionId> partitions) {

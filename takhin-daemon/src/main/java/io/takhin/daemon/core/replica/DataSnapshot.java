@@ -1,6 +1,7 @@
 package io.takhin.daemon.core.replica;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,9 +43,11 @@ public record DataSnapshot(
      * A partition.
      *
      * @param endOffset the offset after the last record
-     * @param producers its producers by id, as text
+     * @param producers its producers by id, as text; empty from {@link FeatureLevel#PRODUCER_EVICTION} on
      * @param incomplete true if this node's log lacks records before the end offset, null otherwise
      * @param released true if it moves to another data group, null otherwise
+     * @param producerPages from that level on, its producers as the pages of a {@link ProducerTable}; null without any
+     * @param evicted what is known of evicted producers, null if there are none
      */
     public record Partition(
             int partition,
@@ -52,13 +55,17 @@ public record DataSnapshot(
             long endOffset,
             Map<String, ProducerState> producers,
             @Nullable Boolean incomplete,
-            @Nullable Boolean released) {
+            @Nullable Boolean released,
+            @Nullable List<byte[]> producerPages,
+            @Nullable EvictedProducers evicted) {
 
         /** The state according to the data group's log. */
         PartitionState state() {
             var byId = new HashMap<Long, ProducerState>();
             producers.forEach((id, state) -> byId.put(Long.parseLong(id), state));
-            return new PartitionState(startOffset, endOffset, Producers.of(byId), Boolean.TRUE.equals(released));
+            var table = producerPages == null ? ProducerTable.of(byId) : ProducerTable.ofPages(producerPages);
+            return new PartitionState(
+                    startOffset, endOffset, new Producers(table, evicted), Boolean.TRUE.equals(released));
         }
     }
 
@@ -67,7 +74,7 @@ public record DataSnapshot(
         var topics = new ArrayList<Topic>();
         for (var placed : image.topics()) {
             var partitions = image.partitionsOf(placed.topic())
-                    .map(id -> partition(id, image.partition(id), incomplete.contains(id)))
+                    .map(id -> partition(image, id, incomplete.contains(id)))
                     .toList();
             topics.add(new Topic(placed.topic(), placed.metadataIndex(), partitions));
         }
@@ -87,22 +94,29 @@ public record DataSnapshot(
                             placed.topic(),
                             placed.metadataIndex(),
                             some.getValue().stream()
-                                    .map(id -> partition(id, image.partition(id), false))
+                                    .map(id -> partition(image, id, false))
                                     .toList());
                 })
                 .toList();
     }
 
-    private static Partition partition(PartitionId id, PartitionState state, boolean incomplete) {
+    private static Partition partition(DataGroupImage image, PartitionId id, boolean incomplete) {
+        var state = image.partition(id);
+        var table = state.producers().byId();
+        boolean packed = image.featureLevel() >= FeatureLevel.PRODUCER_EVICTION && !table.isEmpty();
         var byId = new TreeMap<String, ProducerState>();
-        state.producers().byId().forEach((producer, known) -> byId.put(Long.toString(producer), known));
+        if (!packed) {
+            table.forEach((producer, known) -> byId.put(Long.toString(producer), known));
+        }
         return new Partition(
                 id.partition(),
                 state.startOffset(),
                 state.endOffset(),
                 byId,
                 incomplete ? true : null,
-                state.released() ? true : null);
+                state.released() ? true : null,
+                packed ? table.toPages() : null,
+                state.producers().evicted());
     }
 
     /** The image in this snapshot. */

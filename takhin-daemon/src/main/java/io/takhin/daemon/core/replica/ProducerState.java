@@ -21,8 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param earlier number of consecutive sequence numbers before those of {@code batches} that this epoch has written as
  *     well; at most {@link Sequences#BEFORE_MAX}
  * @param lastSeenMs time when the newest batch was proposed, in ms since the epoch, by the leader's clock
+ * @param transaction the state of its transaction in this partition; null if it is not transactional, and below
+ *     {@link io.takhin.daemon.core.FeatureLevel#PRODUCER_EVICTION}
  */
-public record ProducerState(int epoch, List<Batch> batches, int earlier, long lastSeenMs) {
+public record ProducerState(
+        int epoch,
+        List<Batch> batches,
+        int earlier,
+        long lastSeenMs,
+        @Nullable Transaction transaction) {
 
     /** Maximum number of batches that are remembered with their offsets. */
     public static final int BATCHES_MAX = 16;
@@ -30,6 +37,42 @@ public record ProducerState(int epoch, List<Batch> batches, int earlier, long la
     /** Copies the list. */
     public ProducerState {
         batches = List.copyOf(batches);
+    }
+
+    /** The state of a producer that is not transactional. */
+    public ProducerState(int epoch, List<Batch> batches, int earlier, long lastSeenMs) {
+        this(epoch, batches, earlier, lastSeenMs, null);
+    }
+
+    /** The state of the newest transaction of a producer in a partition. */
+    public enum Transaction {
+        /** It has records, but no marker yet. */
+        OPEN,
+        /** Its marker is written. */
+        ENDED
+    }
+
+    /** A copy that notes the effect of a batch on the producer's transaction. */
+    ProducerState inTransactionOf(BatchHeader batch) {
+        return batch.transactional()
+                ? new ProducerState(
+                        epoch, batches, earlier, lastSeenMs, batch.control() ? Transaction.ENDED : Transaction.OPEN)
+                : this;
+    }
+
+    /** A copy with only the newest batch. Retries of the others are still recognized, but get no offset. */
+    ProducerState shortened() {
+        if (batches.size() <= 1) {
+            return this;
+        }
+        var newest = batches.getLast();
+        long numbers = Sequences.distance(batches.getFirst().firstSequence, newest.firstSequence);
+        return new ProducerState(
+                epoch,
+                List.of(newest),
+                (int) Math.min(earlier + numbers, Sequences.BEFORE_MAX),
+                lastSeenMs,
+                transaction);
     }
 
     /**

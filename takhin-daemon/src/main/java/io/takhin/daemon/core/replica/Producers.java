@@ -1,20 +1,23 @@
 package io.takhin.daemon.core.replica;
 
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection;
 import java.util.List;
 import java.util.Map;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
+import org.jspecify.annotations.Nullable;
 
-/** The state of a partition's producers. Immutable, so a snapshot can use it while appends continue. */
-public record Producers(PMap<Long, ProducerState> byId) {
-
+/**
+ * The state of a partition's producers. Immutable, so a snapshot can use it while appends continue.
+ *
+ * @param evicted what is known of those that were evicted before they expired, null if none were
+ */
+public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) {
     /** No producers. */
-    public static final Producers NONE = new Producers(HashTreePMap.empty());
+    public static final Producers NONE = new Producers(ProducerTable.EMPTY, null);
 
-    /** The producers of a snapshot. */
+    /** The producers of a map. */
     public static Producers of(Map<Long, ProducerState> byId) {
-        return new Producers(HashTreePMap.from(byId));
+        return new Producers(ProducerTable.of(byId), null);
     }
 
     /** The decision about the batches of one request: all of them are appended, or none. */
@@ -30,7 +33,7 @@ public record Producers(PMap<Long, ProducerState> byId) {
     }
 
     /** Decides about the batches of one request, which would start at {@code baseOffset}. */
-    public Plan plan(List<BatchHeader> batches, AppendOrigin origin, long baseOffset, long nowMs) {
+    public Plan plan(List<BatchHeader> batches, AppendOrigin origin, long baseOffset, long nowMs, int featureLevel) {
         var after = byId;
         long offset = baseOffset;
         long duplicateBase = -1;
@@ -38,8 +41,19 @@ public record Producers(PMap<Long, ProducerState> byId) {
         boolean offsetForgotten = false;
         for (var batch : batches) {
             if (batch.idempotent()) {
-                switch (ProducerState.decide(after.get(batch.producerId()), batch, origin, offset, nowMs)) {
-                    case ProducerState.Verdict.Next(var state) -> after = after.plus(batch.producerId(), state);
+                var known = after.get(batch.producerId());
+                if (mayRepeatEvicted(known, batch)) {
+                    return new Plan.Refused(new Rejection(
+                            Rejection.Reason.UNKNOWN_PRODUCER,
+                            "producer " + batch.producerId()
+                                    + " may have been evicted while it was idle, so a duplicate can't be"
+                                    + " recognized; continue with a new epoch"));
+                }
+                switch (ProducerState.decide(known, batch, origin, offset, nowMs)) {
+                    case ProducerState.Verdict.Next(var state) ->
+                        after = after.plus(
+                                batch.producerId(),
+                                featureLevel >= FeatureLevel.PRODUCER_EVICTION ? state.inTransactionOf(batch) : state);
                     case ProducerState.Verdict.Refused(var rejection) -> {
                         return new Plan.Refused(rejection);
                     }
@@ -57,7 +71,7 @@ public record Producers(PMap<Long, ProducerState> byId) {
             offset += batch.lastOffsetDelta() + 1;
         }
         if (duplicateBase < 0 && !offsetForgotten) {
-            return new Plan.Append(new Producers(after), offset);
+            return new Plan.Append(new Producers(after, evicted), offset);
         }
         if (offset > baseOffset) {
             return new Plan.Refused(new Rejection(
@@ -71,30 +85,61 @@ public record Producers(PMap<Long, ProducerState> byId) {
                 : new Plan.Duplicate(duplicateBase, duplicateEnd);
     }
 
+    private boolean mayRepeatEvicted(@Nullable ProducerState known, BatchHeader batch) {
+        return known == null && evicted != null && evicted.mayHaveWritten(batch);
+    }
+
     /**
      * A copy with a batch that is already in the log, whatever the previous state: older records may have been deleted.
      */
     public Producers with(BatchHeader batch, long baseOffset, long nowMs) {
         return batch.idempotent()
-                ? new Producers(byId.plus(
-                        batch.producerId(),
-                        ProducerState.after(byId.get(batch.producerId()), batch, baseOffset, nowMs)))
+                ? new Producers(
+                        byId.plus(
+                                batch.producerId(),
+                                ProducerState.after(byId.get(batch.producerId()), batch, baseOffset, nowMs)),
+                        evicted)
                 : this;
     }
 
     /** A copy without producers that have been idle since before a time, in ms since the epoch. */
     public Producers without(long silentSinceBeforeMs) {
-        var kept = byId;
-        for (var entry : byId.entrySet()) {
-            if (entry.getValue().lastSeenMs() < silentSinceBeforeMs) {
-                kept = kept.minus(entry.getKey());
-            }
+        if (!anySilentSince(silentSinceBeforeMs)) {
+            return this;
         }
-        return kept.size() == byId.size() ? this : new Producers(kept);
+        return new Producers(
+                byId.replaced((_, packed) -> PackedState.lastSeenMs(packed) < silentSinceBeforeMs ? null : packed),
+                evictedExpire(silentSinceBeforeMs) ? null : evicted);
     }
 
     /** Whether {@link #without} would remove any. */
     public boolean anySilentSince(long silentSinceBeforeMs) {
-        return byId.values().stream().anyMatch(state -> state.lastSeenMs() < silentSinceBeforeMs);
+        return evictedExpire(silentSinceBeforeMs) || byId.anyIdleSince(silentSinceBeforeMs);
+    }
+
+    private boolean evictedExpire(long silentSinceBeforeMs) {
+        return evicted != null && evicted.lastSeenMs() < silentSinceBeforeMs;
+    }
+
+    /** A copy that takes less memory, see {@link DataCommand.EvictProducers}. */
+    Producers after(DataCommand.EvictProducers command) {
+        if (!byId.anyIdleSince(command.shortenBeforeMs())) {
+            return this;
+        }
+        var gone = new @Nullable EvictedProducers[] {evicted};
+        var kept = byId.replaced((id, packed) -> {
+            if (PackedState.lastSeenMs(packed) >= command.shortenBeforeMs()) {
+                return packed;
+            }
+            var state = PackedState.read(packed);
+            if (state.lastSeenMs() >= command.evictBeforeMs() || !EvictedProducers.allows(state)) {
+                return state.batches().size() > 1 ? PackedState.of(state.shortened()) : packed;
+            }
+            if (state.transaction() == null) {
+                gone[0] = EvictedProducers.plus(gone[0], id, state);
+            }
+            return null;
+        });
+        return new Producers(kept, gone[0]);
     }
 }

@@ -90,7 +90,7 @@ public final class LocalMarkers implements TxnMarkers {
         if (!(backend.leader(partition) instanceof Outcome.Done<PartitionLeader>(var leader)) || !leader.here()) {
             return CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
         }
-        return backend.producers(partition).thenCompose(known -> {
+        return backend.transactionalProducers(partition).thenCompose(known -> {
             if (!(known instanceof Outcome.Done<List<ActiveProducer>>(var producers))) {
                 return CompletableFuture.completedFuture(RejectionErrors.of(known));
             }

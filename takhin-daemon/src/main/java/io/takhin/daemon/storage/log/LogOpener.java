@@ -36,11 +36,14 @@ public final class LogOpener {
     private final StorageOptions options;
     private final KafkaTopicConfigRules rules;
     private final Time time;
+    private final boolean transactionalOnly;
     private final FailedLogDirectories failures = new FailedLogDirectories();
     private final BrokerTopicStats stats = new BrokerTopicStats();
     private final ProducerStateManagerConfig producers;
 
-    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
+    /** With {@code transactionalOnly}, the logs keep no state of producers that are only idempotent. */
+    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time, boolean transactionalOnly) {
+        this.transactionalOnly = transactionalOnly;
         this.options = options;
         this.rules = rules;
         this.time = time;
@@ -111,7 +114,12 @@ public final class LogOpener {
         var tasks = new LogTasks(scheduler);
         var epochs = new LeaderEpochFileCache(name, epochFile, tasks);
         var producerStates = new ProducerStates(
-                name, directory, Math.toIntExact(options.maxTransactionTimeout().toMillis()), producers, time);
+                name,
+                directory,
+                Math.toIntExact(options.maxTransactionTimeout().toMillis()),
+                producers,
+                time,
+                transactionalOnly);
         var current = new AtomicReference<Supplier<LogConfig>>(() -> config);
         var segments = new ReleasableSegments(
                 name, () -> Objects.requireNonNull(current.get()).get(), time);

@@ -19,6 +19,9 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 final class ProducerStates extends ProducerStateManager {
 
     private final TopicPartition partition;
+    /** Whether only transactional producers are kept, because the data group remembers the others in less memory. */
+    private final boolean transactionalOnly;
+
     private volatile boolean loading = true;
 
     ProducerStates(
@@ -26,15 +29,32 @@ final class ProducerStates extends ProducerStateManager {
             File directory,
             int transactionTimeoutMsMax,
             ProducerStateManagerConfig config,
-            Time time)
+            Time time,
+            boolean transactionalOnly)
             throws IOException {
         super(partition, directory, transactionTimeoutMsMax, config, time);
         this.partition = partition;
+        this.transactionalOnly = transactionalOnly;
     }
 
     /** Called when the log is loaded. */
     void loaded() {
         loading = false;
+    }
+
+    @Override
+    public void update(ProducerAppendInfo appended) {
+        var entry = appended.toEntry();
+        // Markers have no batch in the entry, but the epoch of their coordinator.
+        boolean transactional = entry.currentTxnFirstOffset().isPresent()
+                || entry.coordinatorEpoch() >= 0
+                || entry.lastDataOffset() < 0
+                || !appended.startedTransactions().isEmpty();
+        if (!transactionalOnly
+                || transactional
+                || lastEntry(appended.producerId()).isPresent()) {
+            super.update(appended);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.takhin.daemon.core.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ class DataGroupImageTest {
     void countsTheProducersOfAllPartitions() {
         // Given
         var both = DataGroupImage.empty(0)
+                .at(FeatureLevel.NEWEST)
                 .with(TOPIC, 1)
                 .with(TOPIC.partition(0), with(1L, 2L, 3L))
                 .with(TOPIC.partition(1), with(1L));
@@ -34,9 +36,10 @@ class DataGroupImageTest {
         var none = both.with(TOPIC.partition(0), PartitionState.EMPTY);
 
         // Then
-        assertEquals(4, both.producerCount());
-        assertEquals(2, fewer.producerCount());
-        assertEquals(1, none.producerCount());
-        assertEquals(0, both.without(TOPIC.id()).producerCount());
+        assertEquals(4 * 5, both.producerBytes());
+        assertEquals(2 * 5, fewer.producerBytes());
+        assertEquals(5, none.producerBytes());
+        assertEquals(4 << 10, both.at(FeatureLevel.OLDEST).producerBytes());
+        assertEquals(0, both.without(TOPIC.id()).producerBytes());
     }
 }

@@ -3,6 +3,7 @@ package io.takhin.daemon.core.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Producers.Plan;
 import java.util.List;
@@ -17,19 +18,19 @@ class ProducersTest {
     private long endOffset;
 
     private static BatchHeader batch(int epoch, int sequence, int records) {
-        return new BatchHeader(0, 61 + records, false, records - 1, 7, (short) epoch, sequence);
+        return new BatchHeader(0, 61 + records, false, false, records - 1, 7, (short) epoch, sequence);
     }
 
     private static BatchHeader marker(int epoch) {
-        return new BatchHeader(0, 78, true, 0, 7, (short) epoch, -1);
+        return new BatchHeader(0, 78, true, true, 0, 7, (short) epoch, -1);
     }
 
     private Plan plan(BatchHeader... batches) {
-        return producers.plan(List.of(batches), AppendOrigin.CLIENT, endOffset, 5);
+        return producers.plan(List.of(batches), AppendOrigin.CLIENT, endOffset, 5, FeatureLevel.NEWEST);
     }
 
     private Plan planOfCoordinator(BatchHeader batch) {
-        return producers.plan(List.of(batch), AppendOrigin.COORDINATOR, endOffset, 5);
+        return producers.plan(List.of(batch), AppendOrigin.COORDINATOR, endOffset, 5, FeatureLevel.NEWEST);
     }
 
     private void write(BatchHeader batch) {
