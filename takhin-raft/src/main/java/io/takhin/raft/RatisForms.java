@@ -6,7 +6,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** The forms in Ratis of members, log positions and Raft groups. */
+/** Converts members, log positions and Raft group ids to and from Ratis's types. */
 public final class RatisForms {
 
     private RatisForms() {}

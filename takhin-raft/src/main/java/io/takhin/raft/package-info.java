@@ -1,4 +1,4 @@
-/** What the packages of this module have in common: members, log positions, and their form in Ratis. */
+/** The types that all packages of this module use, members and log positions, and their conversion to Ratis's types. */
 @NullMarked
 package io.takhin.raft;
 

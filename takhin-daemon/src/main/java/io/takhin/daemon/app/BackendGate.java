@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend for listeners that answer before it is open. Until then, the cluster's state says what the node is
- * waiting for, and {@link #get} refuses everything else with the same reason.
+ * Stands in for the backend while it is being opened, for listeners that already serve requests. Until then, the
+ * cluster's state says what the node is waiting for, and {@link #get} refuses all other requests with the same reason.
  */
 final class BackendGate implements ClusterState, Supplier<Backend> {
 

@@ -76,7 +76,8 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
             certificates.require();
             return key;
         }
-        // A node that has an identity belongs to a cluster, for instance a restored one: the file is of an earlier one.
+        // A node that has an identity already belongs to a cluster, for instance a restored one. The file is left over
+        // from an earlier cluster.
         if (identity.isEmpty() && !security.joinFile().isEmpty() && !certificates.required()) {
             join(read(security.joinFile(), "security.joinFile", JoinTicket::parse), raft);
         } else if (isNew && !security.insecure() && !certificates.required()) {
@@ -107,8 +108,8 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
     }
 
     /**
-     * Asks a member to add this node as a voter; returns the node's certificate. The secret is sent only to servers
-     * that present the token's authority.
+     * Requests that a member adds this node as a voter, and returns the node's certificate. The token's secret is sent
+     * only to servers whose CA has the hash in the token.
      */
     private static String requestJoin(JoinTicket ticket, String raft, PublicKey key) {
         var request = new NodeJoin.Request(ticket.id(), ticket.secret(), ticket.nodeId(), raft, key.getEncoded());
@@ -128,7 +129,8 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
             } catch (IOException e) {
                 problems.append("; ").append(address).append(": ").append(e.getMessage());
             } catch (TakhinException e) {
-                // A starting member closes the connection. If it took the token, the next one refuses it.
+                // A member that is starting closes the connection. If it has used up the token before, the next member
+                // refuses it.
                 if (e.error().applied() != Applied.UNKNOWN) {
                     throw e;
                 }
@@ -140,8 +142,8 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
     }
 
     /**
-     * Asks the initial voters to add this node, which has the cluster's key, until {@code ended}. They do nothing if it
-     * is still a member: then it has lost its data, and has to be removed first.
+     * Requests that the initial voters add this node, which has the cluster's key, and retries until {@code ended}.
+     * They do nothing if it is still a member: it has then lost its data, and must be removed first.
      */
     void joinWithKey(ClusterKey key, Collection<String> voters, String raft, CountDownLatch ended) {
         int id = configuration.node().id();

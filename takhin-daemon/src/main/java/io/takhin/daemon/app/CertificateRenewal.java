@@ -38,13 +38,13 @@ final class CertificateRenewal implements AutoCloseable {
         this.key = key;
     }
 
-    /** Begins to renew the certificate, with the key until the backend is known. */
+    /** Starts to renew the certificate. Until the backend is open, the CA in the cluster's key signs it. */
     void start() {
         var _ = executor.scheduleWithFixedDelay(
                 this::run, 0, certificates.checkInterval().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Uses the authority in the metadata from now on. Thread-safe. */
+    /** Uses the CA in the metadata from now on. Thread-safe. */
     void follow(Metadata opened) {
         backend = opened;
         wakeUp();

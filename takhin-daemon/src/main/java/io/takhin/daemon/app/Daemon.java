@@ -242,7 +242,10 @@ final class Daemon implements AutoCloseable {
         }
     }
 
-    /** A checkpoint is of a newer release: the node takes no part, and answers health requests until it is stopped. */
+    /**
+     * Called when a snapshot is of a newer release. The node does not take part in the cluster, but serves health
+     * requests until it is stopped.
+     */
     private void awaitNewerRelease(String reason) {
         faults.unsupported(reason);
         backend.state(reason);
@@ -306,7 +309,7 @@ final class Daemon implements AutoCloseable {
         return closed.get();
     }
 
-    /** Waits until the process has to end. The caller then closes this daemon, except after a fault. */
+    /** Waits until the process has to exit. The caller then closes this daemon, except after a fault. */
     NodeFaults.End awaitEnd() throws InterruptedException {
         return faults.awaitEnd();
     }

@@ -34,7 +34,10 @@ final class DataDirectory implements AutoCloseable {
     private final FileChannel channel;
     private final FileLock lock;
 
-    /** The Raft log's directory, if it is not in this one: a copy of this one has a link to the same log. */
+    /**
+     * The lock on the Raft log's directory, if that is outside this one. It is needed because a copy of this directory
+     * would link to the same log.
+     */
     private @Nullable DataDirectory raftLog;
 
     private DataDirectory(Path path, FileChannel channel, FileLock lock) {

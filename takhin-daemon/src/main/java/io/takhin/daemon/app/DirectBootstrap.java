@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.function.Supplier;
 
-/** Creates the backend of a single node without consensus from the configuration. */
+/** Creates the backend of a standalone node from the configuration. */
 record DirectBootstrap(
         Configuration configuration,
         KafkaTopicConfigRules rules,

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 
-/** The user that the daemon of a data directory runs as: it could not read files that another one creates there. */
+/**
+ * Checks that a command runs as the user that owns a data directory. The daemon could not read files that another user
+ * creates there.
+ */
 final class DirectoryOwner {
 
     private static final String ROOT = "root";

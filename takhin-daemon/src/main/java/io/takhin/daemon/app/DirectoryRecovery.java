@@ -100,7 +100,8 @@ public final class DirectoryRecovery {
                                     + nodes.getFirst().directory());
                 }
                 var found = node.groups();
-                // Other survivors bring their data groups along, if the replicas are distributed.
+                // If the replicas are distributed, the other survivors keep their data groups, so their entries are not
+                // lost.
                 groups.put(identity.nodeId(), node.isPlaced() ? found.subList(0, 1) : found);
                 nodes.add(new Node(
                         path,
@@ -180,7 +181,7 @@ public final class DirectoryRecovery {
                         .withHint("use the node again with: takhin server reset --force");
             }
 
-            // An interrupted run has left no members to ask.
+            // After an interrupted run, the directory no longer names any members to contact.
             boolean interrupted = node.groups().getFirst().voters().isEmpty() && Files.exists(node.backup());
             if (!interrupted && !RunningNodes.continuesCluster(node, tls(directory.path()))) {
                 throw TakhinException.of(ErrorCode.REFUSED, "no running node continues this cluster after a recovery")

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles faults that can't be fixed while the process runs. After an I/O error, the health reports it and the node
- * continues with what still works. A bug ends the process, so that its supervisor restarts it.
+ * continues with what still works. After a bug the process exits, so that its supervisor restarts it.
  */
 final class NodeFaults implements FaultHandler {
 

@@ -68,7 +68,7 @@ final class NodeSecurity implements AutoCloseable {
         this.data = data;
         this.enforced = data.resolve(ENFORCED);
         this.joins = isNew(data) && (certificates.required() || isSecured(configuration.security()));
-        // Until this node has applied the cluster's metadata.
+        // Used until this node has applied the cluster's metadata.
         access.outdated(true);
         if (joins || Files.exists(enforced)) {
             access.awaitState();
@@ -175,7 +175,7 @@ final class NodeSecurity implements AutoCloseable {
     synchronized void apply(MetadataImage image, Runnable changed) {
         var next = image.security();
         if (!current && next.authorization() != Authorization.ENFORCE && (joins || Files.exists(enforced))) {
-            // It can be older than the enforcement of permissions.
+            // An outdated image may be from before permissions were enforced.
             return;
         }
         boolean first = !access.known() && !image.clusterId().isEmpty();

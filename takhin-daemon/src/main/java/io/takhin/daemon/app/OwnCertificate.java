@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The node's certificate of the operator's own authority, from the files that the configuration names. */
+/** Reads the node's certificate from the files that the configuration names, for operators who use their own CA. */
 final class OwnCertificate {
 
     private OwnCertificate() {}

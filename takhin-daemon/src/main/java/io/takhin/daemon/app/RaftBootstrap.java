@@ -116,7 +116,7 @@ final class RaftBootstrap implements AutoCloseable {
         }
     }
 
-    /** The port for peers, which is bound from the node's first wait until its end. */
+    /** The port for peers, which stays bound from the moment the node first waits for its cluster until it exits. */
     private PeerPort port(RaftOptions options) {
         if (port == null) {
             port = new PeerPort(options.listenAddress());
@@ -163,7 +163,10 @@ final class RaftBootstrap implements AutoCloseable {
         };
     }
 
-    /** Waits until a member adds the node: at its request if it has the cluster's key, else at an operator's. */
+    /**
+     * Waits until a member adds this node. If the node has the cluster's key, it requests that itself; otherwise an
+     * operator must.
+     */
     private boolean awaitJoin(RaftOptions options, CompletableFuture<?> closed) throws IOException {
         var ended = new CountDownLatch(1);
         if (key != null) {

@@ -13,7 +13,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The waits of a node's start, and of a shutdown for the start that it interrupts. Thread-safe. */
+/**
+ * Coordinates the start of a node with its shutdown: the start waits for the cluster here, and a shutdown interrupts
+ * that wait and waits for the start to return. Thread-safe.
+ */
 final class StartPhase {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartPhase.class);

@@ -101,7 +101,7 @@ record ClusterStatus(
         return problems;
     }
 
-    /** The cluster has too few nodes for the replicas that topics ask for. */
+    /** The problem that the cluster has fewer nodes than the replication factor of some topics. */
     private Optional<NodeCondition.Problem> shortage(DataGroupPlacement placement) {
         boolean balancing = groups.image().control().placement().balancing();
         int nodes = placement.nodes().size();
@@ -114,7 +114,9 @@ record ClusterStatus(
                                 + (balancing ? "add a node" : "run takhin cluster balance")));
     }
 
-    /** Data groups with replicas on some of the nodes can lose their majority while the cluster has one. */
+    /**
+     * The problem that a data group has lost its majority, which is possible while the metadata group still has one.
+     */
     private Optional<NodeCondition.Problem> lostMajority(DataGroupPlacement placement) {
         var members = locations.of(placement.group()).members();
         var lost = members.stream().filter(node -> !monitor.alive(node)).toList();

@@ -30,7 +30,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the messages of other nodes: entries to propose, calls between protocol handlers, and questions. */
+/**
+ * Handles the messages of other nodes: entries to propose, calls between protocol handlers, and {@link ReplicaQuery}
+ * requests.
+ */
 final class PeerRequestHandler implements PeerMessageHandler {
 
     private final String clusterId;
@@ -43,8 +46,8 @@ final class PeerRequestHandler implements PeerMessageHandler {
      * The collaborators, which exist only after the node was opened.
      *
      * @param links answers calls between protocol handlers
-     * @param member answers questions about the node
-     * @param admin answers questions about its replicas
+     * @param member serves requests about the node
+     * @param admin serves requests about its replicas
      * @param space refuses appends while the disk is too full
      * @param partitions answers nodes without a replica
      */
@@ -79,7 +82,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
                 message.kind() == PeerMessage.Kind.QUERY ? ReplicaQuery.read(message, RecordJson.Unknown.REFUSE) : null;
         boolean known = ids.has(message.group());
         if (query instanceof ReplicaQuery.Admit admit) {
-            // Initial voters ask each other before their Raft groups run.
+            // Initial voters request admission from each other before their Raft groups run.
             var checked = admit.from(from);
             return known || message.group().equals(JoinListener.GROUP)
                     ? later(() -> RecordJson.toBytes(incarnations.admit(checked).in(clusterId)))
@@ -98,7 +101,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
                 .of(message.group())
                 .orElseThrow(() -> new UnknownRaftGroupException("this node has no replica of " + message.group()));
         if (!group.isOpen()) {
-            // Not PeerNotReadyException: it would tell a leader that it can add this node now.
+            // Not PeerNotReadyException, which a leader would take to mean that it can add this node now.
             throw new IOException("the node is starting");
         }
         group.requireRunning();
@@ -119,7 +122,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
             connected.member.monitor().query(node);
             return CompletableFuture.completedFuture(new byte[0]);
         }
-        // The status never waits for other work: a node that does not report it counts as unreachable.
+        // A status request never waits for other work, because a node that does not reply counts as unreachable.
         return query instanceof ReplicaQuery.Hello
                 ? CompletableFuture.completedFuture(RecordJson.toBytes(connected.member.status()))
                 : later(() -> answer(connected, group, query, json));

@@ -146,7 +146,10 @@ final class RaftEvents implements RaftGroupEvents {
         }
     }
 
-    /** Whether the node removes its stopped replica of a data group, or has done so; it may have a new one since. */
+    /**
+     * Whether the node is removing its stopped replica of a data group, or has already done so. It may have opened a
+     * new replica since.
+     */
     private boolean isGivenUp(Parts connected, UUID group) {
         int number = ids.number(group);
         var placement = connected.groups.image().control().placed(number);

@@ -1,4 +1,5 @@
 package io.takhin.daemon.cluster;
+import io.takhin.daemon.cluster.RaftBackend;
 
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;

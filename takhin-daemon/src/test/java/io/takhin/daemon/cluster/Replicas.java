@@ -1,4 +1,5 @@
 package io.takhin.daemon.cluster;
+import io.takhin.daemon.cluster.RaftBackend;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

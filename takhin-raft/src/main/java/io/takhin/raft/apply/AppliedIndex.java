@@ -22,7 +22,10 @@ public final class AppliedIndex {
         return future.copy();
     }
 
-    /** Completes all present and later waits, because the replica was removed: others answer for its group. */
+    /**
+     * Completes all present and later waits, because the replica was removed. Requests for its Raft group go to other
+     * nodes from then on.
+     */
     public void abandon() {
         advance(Long.MAX_VALUE);
     }

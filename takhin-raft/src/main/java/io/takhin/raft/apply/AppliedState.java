@@ -12,8 +12,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * A group's state machine and its last applied entry. Applying, capturing and installing are mutually exclusive.
- * Thread-safe.
+ * Owns a Raft group's state machine and the position of its last applied entry, and keeps the two consistent. Three
+ * things change or read the machine: applying an entry, capturing a snapshot, and installing the leader's snapshot.
+ * They exclude each other, so a snapshot always has exactly the entries up to its index. No snapshot is taken of a
+ * state that is half installed or has half an entry. Thread-safe.
  */
 public final class AppliedState {
 
@@ -26,8 +28,9 @@ public final class AppliedState {
     public record Limits(long intervalNanos, long bytes) {}
 
     /**
-     * While a replica is offline no snapshot is written, so that its entries stay in the Raft log. After this many
-     * times the usual number of bytes one is written anyway; the replica then has to copy records from another node.
+     * While a partition's log is offline on this node, no snapshot is written, so that the Raft log keeps the entries
+     * that the partition will need. Once this multiple of the usual number of bytes has been applied, one is written
+     * anyway; the partition must then copy its records from another node.
      */
     private static final int INCOMPLETE_FACTOR = 4;
 
@@ -54,12 +57,15 @@ public final class AppliedState {
     private boolean installing;
 
     /**
-     * True while the machine applies an entry, and for good after an {@link Error} meanwhile: the machine may then have
-     * half of an entry that {@link #last} does not include, so the state must be neither snapshotted nor changed.
+     * True while the machine applies an entry. It stays true if that throws: the machine may then have half of an entry
+     * that {@link #last} does not include, so the state must be neither snapshotted nor changed.
      */
     private boolean applying;
 
-    /** Ratis may pass entries up to this one although the machine has them; they are skipped. */
+    /**
+     * The machine already has all entries up to this one, from a snapshot. If Ratis passes one of them again, it is
+     * skipped.
+     */
     private LogPosition included = LogPosition.START;
 
     /** Whether the snapshot of the last installed state could not be written. */
@@ -95,7 +101,7 @@ public final class AppliedState {
         return last;
     }
 
-    /** Locks as soon as no snapshot is being copied. */
+    /** Acquires the lock, after waiting until no snapshot is being copied. */
     private void lockState() {
         lock.lock();
         while (copying) {
@@ -177,7 +183,10 @@ public final class AppliedState {
         });
     }
 
-    /** Records an entry that is not for the machine; false if the machine has a later one. */
+    /**
+     * Advances the applied position over one of Raft's own entries, such as a configuration. Returns false if the
+     * machine is already beyond it.
+     */
     public boolean passed(LogPosition at) {
         lockState();
         try {

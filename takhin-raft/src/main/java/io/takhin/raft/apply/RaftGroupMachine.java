@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicated state of one group. {@link RaftGroupStateMachine} makes all calls except queries one at a time.
- * Applying is total: every entry gives a next state and a reply, the same on every replica. A refusal is a reply, not
- * an exception.
+ * The replicated state of one Raft group, which the daemon implements. {@link RaftGroupStateMachine} calls its methods
+ * one at a time, unless their documentation says otherwise. Applying must be deterministic and total: every entry, even
+ * an invalid one, gives a next state and a reply that are the same on every replica. A refusal is a reply, not an
+ * exception.
  */
 public interface RaftGroupMachine {
 
@@ -25,7 +26,7 @@ public interface RaftGroupMachine {
     /** Tries to recover offline parts. Runs concurrently with {@link #apply}, on one thread at a time. */
     void recover(History history);
 
-    /** The question that a {@link Source} answers with its newest snapshot on disk. */
+    /** Returns the request that makes a {@link Source} reply with its newest snapshot. */
     byte[] snapshotQuery();
 
     /** Captures the state between two entries; must be fast. */
@@ -104,10 +105,10 @@ public interface RaftGroupMachine {
         void run() throws IOException;
     }
 
-    /** Another node's replica, which answers questions. */
+    /** Another node's replica of the same Raft group, from which snapshots and records can be fetched. */
     @FunctionalInterface
     interface Source {
-        /** Sends a question and blocks until the answer or a deadline. */
+        /** Sends a request and blocks until its reply arrives or a timeout expires. */
         byte[] query(byte[] query) throws IOException;
     }
 }

@@ -38,11 +38,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a {@link RaftGroupMachine} to Ratis. Applies entries one at a time, writes snapshots in the background, and
- * copies the leader's snapshot if the leader's log no longer has the entries that this replica needs.
+ * Adapts a {@link RaftGroupMachine} to Ratis's {@code StateMachine}. There is one instance for each Raft group on a
+ * node. It applies committed entries, takes and installs snapshots, and passes changes of leadership on to
+ * {@link RaftGroupEvents}.
  *
- * <p>The machine is total. An exception nevertheless, such as out of memory, is fatal: this replica alone would skip
- * the entry. The node is reported as failed, and Ratis stops the group.
+ * <p><b>Applying.</b> Ratis calls {@link #applyTransaction} on one thread, in log order. The machine turns every entry,
+ * also an invalid one, into a reply that is the same on all replicas. So an exception means a local failure, such as
+ * running out of memory. Continuing would skip the entry on this replica alone, so the failure is reported as fatal for
+ * the node. An entry of a newer feature level stops the replica as well, but is reported as unsupported.
+ *
+ * <p><b>Taking snapshots.</b> Ratis never triggers one. {@link AppliedState} captures the state between two entries,
+ * and the {@link Snapshotter} writes it in the background. Only afterwards is Ratis made to call {@link #takeSnapshot},
+ * which despite its name writes nothing: it returns the index up to which the log may be purged. So the log is never
+ * purged beyond a snapshot that is on disk.
+ *
+ * <p><b>Installing snapshots.</b> When a follower needs entries that the leader has purged, the leader sends no data,
+ * only a notification. The follower then fetches the leader's snapshot and the records that it refers to, on a separate
+ * executor, because that can take hours. No entries are applied meanwhile. The leader repeats the notification until
+ * the copy is complete, and each attempt resumes the previous one. Ratis then calls {@link #pause} and
+ * {@link #reinitialize}, and continues with the entry after the snapshot. {@link #pendingInstall} describes a case in
+ * which Ratis misses the completion.
+ *
+ * <p><b>Proposals.</b> Only this node's {@link LocalSubmitter} may append entries, so nothing reaches the log that the
+ * leader has not checked. The submitter is notified just before each append, which lets it distinguish a request that
+ * was refused from one with an unknown outcome.
  */
 public final class RaftGroupStateMachine extends BaseStateMachine {
 
@@ -69,7 +88,10 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     private final LocalSubmitter submitter;
     private final AppliedIndex appliedIndex = new AppliedIndex();
 
-    /** First index of the leader's log when a copy began that Ratis has not adopted yet, -1 for none. */
+    /**
+     * The first index of the leader's log at the start of a completed copy that Ratis has not registered yet; -1 for
+     * none.
+     */
     private volatile long copiedFor = -1;
 
     /** The state machine of a group whose machine has loaded its newest snapshot. */
@@ -142,7 +164,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
             throw new CompletionException(reason, e);
         } catch (IOException | RuntimeException | Error e) {
             var what = "entry " + entry.getIndex() + " of " + snapshotter.group()
-                    + " can't be applied; if it ends the node again after a restart, install a newer release";
+                    + " can't be applied; if the node exits again after a restart, install a newer release";
             events.failed(id, what, e);
             throw new CompletionException(what, e);
         }
@@ -217,8 +239,9 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
         if (firstInLog.getIndex() <= 0 && firstInLog.getTerm() <= RaftGroupSeed.TERM) {
-            // This replica is new, and the leader's log is complete: nothing to copy. A group that began in a later
-            // term may have taken over records from another one, which only its snapshot leads to.
+            // The leader's log still starts at index 0 of the cluster's first term, so its entries are all that this
+            // new replica needs. That does not hold for a data group that began in a later term: it may have taken over
+            // records from another group, which are not in its log and must be copied with its snapshot.
             return CompletableFuture.completedFuture(null);
         }
         var leader = role.getFollowerInfo().getLeaderInfo().getId();
@@ -266,13 +289,15 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * First index of the leader's log when a copy began that is complete but not adopted by Ratis.
+     * Reports a snapshot that this replica has copied completely, but that Ratis has not registered as installed.
+     * Returns the index at which the leader's log started, or empty if there is no such snapshot.
      *
-     * <p>Ratis adopts a copy when the leader notifies the follower a second time that its log starts later. A leader
-     * that meanwhile interprets the follower's reply as a reason to continue with its log never sends that
-     * notification, and the follower would refuse entries forever. So the node sends the notification to itself.
+     * <p>Ratis registers the snapshot only when the leader notifies the follower once more that its log starts later.
+     * But the leader may take an earlier reply as a reason to continue with its log, and never send that notification.
+     * The follower would then refuse entries forever. So {@code ReplicaMaintenance} polls this method and sends the
+     * notification to its own server.
      */
-    public OptionalLong unadopted() {
+    public OptionalLong pendingInstall() {
         long first = copiedFor;
         return first < 0 ? OptionalLong.empty() : OptionalLong.of(first);
     }
@@ -299,7 +324,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** Refuses requests of others than this node's submitter, which proposes only checked entries. */
+    /** Refuses requests that don't come from this node's submitter, because only its entries have been checked. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         var context = super.startTransaction(request);

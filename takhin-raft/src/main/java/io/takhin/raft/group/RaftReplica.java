@@ -172,8 +172,8 @@ public class RaftReplica {
     }
 
     /**
-     * Whether appends may wait for this node to become leader: it was elected and is still applying earlier entries, or
-     * became a candidate recently.
+     * Whether this node is about to lead, so that appends should be queued instead of refused. That is the case if it
+     * was elected and is still applying earlier entries, or if it became a candidate recently.
      */
     public final boolean takesOver() {
         var division = division();
@@ -331,8 +331,9 @@ public class RaftReplica {
     }
 
     /**
-     * In a group with one member, Ratis accepts the commit index of a leader that has not committed anything in its
-     * term yet (LeaderStateImpl.getReadIndex). After a restart that index is -1.
+     * Whether a read index can be trusted. In a Raft group with one member, Ratis returns the commit index of a leader
+     * that has not committed anything in its term yet (LeaderStateImpl.getReadIndex). After a restart that index is -1,
+     * so a read would not wait for the replay.
      */
     private boolean isProven() {
         var info = division().getInfo();

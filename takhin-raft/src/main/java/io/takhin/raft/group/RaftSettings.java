@@ -26,7 +26,10 @@ public final class RaftSettings {
     /** Maximum size of an append: an entry has a small overhead. */
     public static final int APPEND_BYTES_MAX = ENTRY_BYTES_MAX - (64 << 10);
 
-    /** A follower may have heard from the leader for this long after the leader heard from it. */
+    /**
+     * Added to the election timeout before a leader steps down: a follower's timer may have been reset this much later
+     * than its last reply reached the leader.
+     */
     private static final Duration STEP_DOWN_MARGIN = Duration.ofMillis(300);
 
     private static final long PAUSE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(365);
@@ -86,8 +89,8 @@ public final class RaftSettings {
         // the page cache.
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 0);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("128MB"));
-        // True costs an entry and an fsync for each advance of the commit index; with false, idle followers learn it
-        // from the next heartbeat.
+        // If enabled, each advance of the commit index costs an entry and an fsync. Without it, idle followers learn
+        // the commit index from the next heartbeat.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
         // Otherwise a dead follower would keep the log from being purged until the disk is full. A follower that
         // returns late copies a snapshot.

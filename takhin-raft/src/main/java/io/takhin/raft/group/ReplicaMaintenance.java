@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's replica of one Raft group working: purges its log, and repeats what has failed before. Thread-safe;
- * does not block unless stated.
+ * Maintains this node's replica of one Raft group: purges its log, and retries operations that have failed.
+ * Thread-safe; does not block unless stated.
  */
 public final class ReplicaMaintenance {
 
@@ -57,23 +57,28 @@ public final class ReplicaMaintenance {
         });
     }
 
-    /** Makes Ratis adopt a snapshot copied from a leader, if it has not adopted it yet. */
+    /**
+     * Makes Ratis complete the installation of a snapshot that was copied from the leader, if it has not done so yet.
+     * See {@link RaftGroupStateMachine#pendingInstall}.
+     */
     public void installCopiedSnapshot() {
-        var first = states.unadopted();
+        var first = states.pendingInstall();
         if (first.isPresent()) {
             try {
-                adopt(first.getAsLong());
+                notifyInstall(first.getAsLong());
             } catch (IOException e) {
                 LOG.atWarn()
                         .addKeyValue("group", states.name())
                         .setCause(e)
-                        .log("A copied snapshot could not be adopted; this will be retried");
+                        .log("A copied snapshot could not be installed; this will be retried");
             }
         }
     }
 
-    /** Sends the notification of a leader whose log starts at {@code firstIndex}. */
-    private void adopt(long firstIndex) throws IOException {
+    /**
+     * Sends this node's own server the InstallSnapshot notification of a leader whose log starts at {@code firstIndex}.
+     */
+    private void notifyInstall(long firstIndex) throws IOException {
         var info = node.division(id).getInfo();
         var leader = info.getLeaderId();
         if (leader != null && !leader.equals(node.server().getId())) {

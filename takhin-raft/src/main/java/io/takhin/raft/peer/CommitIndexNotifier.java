@@ -20,7 +20,10 @@ final class CommitIndexNotifier {
     private volatile long sentNanos = System.nanoTime();
     private volatile long entryNanos = sentNanos;
 
-    /** Whether the last entry followed a pause. It is probably alone, such as a change of metadata. */
+    /**
+     * Whether the last entry came after a pause. Then no further entry is likely to follow soon, as after a change of
+     * metadata.
+     */
     private volatile boolean alone;
 
     CommitIndexNotifier(LogAppender appender, PeerTimer watch) {

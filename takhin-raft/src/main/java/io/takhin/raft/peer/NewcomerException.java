@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.Serial;
 import javax.net.ssl.SSLSocket;
 
-/** A client of the Raft port has no certificate, so it is no member. It may want to join. */
+/**
+ * A client of the Raft port has presented no certificate, so it is not a member. It may be a node that wants to join.
+ */
 final class NewcomerException extends IOException {
 
     @Serial

@@ -253,7 +253,7 @@ final class PeerAppender extends LogAppenderBase {
             getFollower()
                     .setNextIndex(
                             requested.orElse(Math.max(matched, failure.get().firstIndex())));
-            // A follower that copies a snapshot answers each request in this way.
+            // A follower that is copying a snapshot replies to every request in this way.
             failed(null);
         } else if (inFlight.oldest()
                 .filter(sent -> sent.isOlderThan(AppenderConnection.SILENT_NANOS))

@@ -20,7 +20,7 @@ enum PeerFrameType {
     CONFIGURATION(7, PeerFrameType.SMALL),
     /** {@code TransferLeadershipRequestProto}. */
     TRANSFER(8, PeerFrameType.SMALL),
-    /** A {@link PeerMessage}: a question about the node or its replica. */
+    /** A {@link PeerMessage}: a request for information about the node or its replica. */
     QUERY(9, PeerChannel.FRAME_BYTES_MAX),
     /** A {@link PeerMessage}: an entry to propose. */
     PROPOSAL(10, PeerChannel.FRAME_BYTES_MAX),

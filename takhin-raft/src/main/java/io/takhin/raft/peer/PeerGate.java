@@ -61,7 +61,10 @@ public interface PeerGate {
         return Runtime.getRuntime().maxMemory() / 20;
     }
 
-    /** Whether this node supports a candidate. Not if this node can lead, and does not know that the candidate can. */
+    /**
+     * Whether this node grants a candidate's pre-vote. It does not if it could serve clients itself and does not know
+     * that the candidate can.
+     */
     default boolean supports(int candidate) {
         return true;
     }

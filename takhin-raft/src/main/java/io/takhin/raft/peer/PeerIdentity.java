@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * The identity of a node towards its peers, exchanged in both directions at the start of every connection.
  *
  * @param clusterId its cluster, empty before it belongs to one
- * @param incarnation drawn with its data directory
- * @param joinedIndex the newest entry of the metadata's log when it was added, 0 for a first voter: the later of two
- *     incarnations of a node is the one that the cluster added
- * @param start drawn at each start: two processes that share all else run with copies of one directory
+ * @param incarnation the random id of its data directory
+ * @param joinedIndex the last index of the metadata log when the node was added, 0 for an initial voter. Of two
+ *     incarnations of a node, the one with the higher index is the member
+ * @param start the random id of its process. Two processes that differ only in this run on copies of one directory
  * @param address where its peers reach it, {@code host:port}
  * @param lastEntries the index of the last entry on its disk, by Raft group; empty until all logs are open
- * @param incomplete true if partitions of it lack records, null otherwise
+ * @param incomplete true if some of its partition logs lack records, null otherwise
  */
 public record PeerIdentity(
         String clusterId,

@@ -26,7 +26,7 @@ public record PeerMessage(Kind kind, UUID group, ByteBuffer content) {
 
     /** What a message asks for. */
     public enum Kind {
-        /** A question about the node or its replica, in JSON. */
+        /** A request for information about the node or its replica, in JSON. */
         QUERY(1, PeerFrameType.QUERY),
         /** To propose an entry. */
         PROPOSAL(2, PeerFrameType.PROPOSAL),

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /** Answers the messages of other nodes that Raft itself does not need. */
 public interface PeerMessageHandler {
 
-    /** Whether nodes that are not members of the cluster may ask this question. */
+    /** Whether nodes that are not members of the cluster may send this request. */
     boolean isPublic(ByteBuffer query);
 
     /**

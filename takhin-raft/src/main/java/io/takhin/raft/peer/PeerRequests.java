@@ -24,19 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes peers' requests to the Raft server, and works around three problems of Ratis 3.3.0. Thread-safe.
+ * Passes peers' requests to the Raft server, and works around four problems of Ratis 3.3.0. Thread-safe.
  *
  * <p><b>Candidates that can't lead.</b> A node that was just started does not serve clients yet. While other voters do,
  * it fails the pre-vote, so that one of them is elected. After two seconds without a leader it passes, because it may
  * be the only one with all committed entries.
  *
  * <p><b>Votes of a joining node.</b> Ratis lets a joining node vote only after a leader has told it that it has caught
- * up. If the leader dies after the other members have the entry that adds the node, but before it has configuration the
- * node, they need the node's vote and do not get it: the group has no leader until the old one returns. According to
- * Raft, a server votes regardless of its own configuration (Raft §6), so this node does. It answers a pre-vote, which
- * changes nothing, and participates from the first real election on.
+ * up. If the leader dies after the other members have the entry that adds the node, but before it has told the node,
+ * they need the node's vote and do not get it: the group has no leader until the old one returns. According to Raft, a
+ * server votes regardless of its own configuration (Raft §6), so this node does. It answers a pre-vote, which changes
+ * nothing, and participates from the first real election on.
  *
- * <p><b>A configuration with a snapshot.</b> Ratis drops its current configuration before it adopts the received one.
+ * <p><b>A configuration with a snapshot.</b> Ratis drops its current configuration before it stores the received one.
  * An election in between finds that this node is not a member, and stops the group. Each notification that the log
  * starts later carries a configuration, usually the current one, sometimes from a former leader. In these cases it is
  * removed from the request.

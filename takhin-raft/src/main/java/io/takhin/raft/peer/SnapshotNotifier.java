@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies a follower that the leader's log starts after the entry it needs next, until it has copied a snapshot (Raft
- * §7; here the follower fetches). For the appender's thread.
+ * Notifies a follower that the entry it needs next has been purged from the leader's log, and repeats that until the
+ * follower has installed a snapshot. Unlike in Raft §7, the follower fetches the snapshot itself. Only the appender's
+ * thread uses this class.
  */
 final class SnapshotNotifier {
 

@@ -48,7 +48,7 @@ final class FeatureLevels {
         formingNanos = System.nanoTime() | 1;
     }
 
-    /** Whether this node forms the cluster and has not determined its first feature level yet. */
+    /** Whether this node is forming the cluster and has not chosen its first feature level yet. */
     boolean isForming() {
         return formingNanos != 0 && System.nanoTime() - formingNanos < FORMING_NANOS;
     }

@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What a member does without being asked: it watches the others, and as a leader it carries out changes. */
+/**
+ * The background tasks of every member: it polls the status of the others, and while it leads, it carries out
+ * membership changes, moves and splits.
+ */
 public final class MemberTasks {
 
     /** Runs tasks that may block, each never twice at the same time; {@code what} names one in the log. */
@@ -168,7 +171,7 @@ public final class MemberTasks {
         registry.statusReceived(status());
         registry.updateMembers(own::configuration, monitor.statuses());
         monitor.query();
-        // That a member stops answering is not an event.
+        // A member that stops replying causes no event, so each poll counts as one.
         groups.signals().clusterChanged();
     }
 

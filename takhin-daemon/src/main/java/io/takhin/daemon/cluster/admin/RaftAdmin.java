@@ -36,7 +36,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 
-/** Passes each request of an operator to the class for its subject. */
+/** Dispatches each operator request to the class for its subject. */
 public final class RaftAdmin implements ClusterAdmin {
 
     /** How long a member that does not answer delays a request. */
@@ -79,7 +79,7 @@ public final class RaftAdmin implements ClusterAdmin {
         this.hashes = new ReplicaHashes(groups);
     }
 
-    /** Answers a peer's question about a replica on this node; blocks. */
+    /** Serves a peer's request about a replica on this node. Blocks. */
     public byte[] answer(RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
         if (query instanceof ReplicaQuery.TakeCheckpoint take) {
             return SnapshotRequests.answer(group, take);

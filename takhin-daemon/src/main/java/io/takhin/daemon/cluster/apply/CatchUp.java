@@ -15,9 +15,22 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Copies what a partition lacks up to the end offset in a leader's snapshot. Partition logs have only committed
- * records, so this log is a prefix of the leader's, or ends before it starts: only the missing records are copied, and
- * an interrupted copy resumes where it stopped.
+ * Copies the records that this node's log of one partition lacks from another replica, up to the end offset that a
+ * snapshot records for the partition. It is used to install the leader's snapshot, and to recover an offline replica.
+ * In the second case {@code leader} can be any other member.
+ *
+ * <p>Partition logs contain only committed records, so two replicas never disagree about an offset, and there is
+ * nothing to compare. {@link #run} first aligns the local log: it truncates records beyond the target's end, and
+ * empties a log that ends before the first offset still needed. It then requests chunks of whole batches from the local
+ * end offset on, verifies the checksum of each chunk, and appends the batches that start before the target's end.
+ * Finally it trims the log to the target's start offset.
+ *
+ * <p>The local end offset is the only progress that is kept, so an interrupted copy resumes where it stopped. On return
+ * the log ends exactly at the target's end offset, even if the source has deleted or compacted the last records
+ * meanwhile, because the Raft log continues from there. Nothing is synced here; the caller's next snapshot does that.
+ *
+ * <p>An {@link UnreachableException} means that the source did not reply. Any other failure concerns only this
+ * partition. {@link Responder} is the source's side of the protocol.
  */
 record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
 
@@ -31,7 +44,8 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
     /** Start offset reported for a partition whose replica on the peer is offline. */
     private static final long OFFLINE = -2;
     /**
-     * Start offset reported for a partition that the peer has not, because its data group has changed or left the node.
+     * Start offset reported for a partition that the peer no longer has, because it moved to another data group or
+     * node.
      */
     private static final long MOVED = -3;
 
@@ -88,7 +102,8 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
             throw new IOException("the replica of partition " + partition + " to copy from has moved to another node or"
                     + " data group");
         }
-        // Of a dropped partition, only the end offset matters until the entry that drops it is applied here as well.
+        // The topic has been deleted. Only the end offset matters until the entry that drops it is applied here as
+        // well.
         return leaderStart == DROPPED
                 ? target.endOffset()
                 : Math.min(Math.max(leaderStart, target.startOffset()), target.endOffset());
@@ -105,7 +120,8 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         int start = chunk.position();
         int limit = start;
         if (chunk.hasRemaining() && chunk.getLong(start) < from && log.startOffset() == from) {
-            // The log was trimmed within a batch, and only complete batches can be stored.
+            // The log starts in the middle of a batch, after a trim. Only whole batches can be stored, so it restarts
+            // at that batch.
             log.resetTo(chunk.getLong(start));
         }
         for (var header : BatchHeader.readAll(chunk)) {
@@ -114,7 +130,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
             }
         }
         if (limit == start && chunk.hasRemaining()) {
-            // The leader has removed the records in between by compaction.
+            // Compaction on the source has removed all remaining records before the target's end.
             log.skipTo(endOffset);
             return;
         }
@@ -150,8 +166,8 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         return (int) crc.getValue();
     }
 
-    /** Answers the requests on the leader. */
-    record Answerer(Replicas replicas) {
+    /** Serves the requests of a {@link CatchUp} on the node that is copied from. */
+    record Responder(Replicas replicas) {
 
         byte[] answer(ReplicaQuery query) throws IOException {
             if (query instanceof ReplicaQuery.StartOffset(var id, var number)) {

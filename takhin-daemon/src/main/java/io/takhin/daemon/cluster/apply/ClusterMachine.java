@@ -21,6 +21,6 @@ public interface ClusterMachine extends RaftGroupMachine {
         return RecordJson.toBytes(new ReplicaQuery.NewestCheckpoint());
     }
 
-    /** Answers another node's question about the state, in JSON; may block. */
+    /** Handles another node's {@link ReplicaQuery}, given as JSON, and returns the reply. May block. */
     byte[] answer(ByteBuffer query) throws IOException;
 }

@@ -144,8 +144,8 @@ public final class DataGroup implements ClusterMachine {
     }
 
     /**
-     * Replaces the outcome of appends to offline replicas: other nodes have the records, but this node can't confirm
-     * it. {@link AppendReply#read} reports that as an unknown outcome.
+     * Removes the results of appends to partitions that are offline on this node. Other replicas have the records, but
+     * this node can't confirm that, so {@link AppendReply#read} reports an unknown outcome.
      */
     private List<Outcome<Appended>> known(List<PartitionId> partitions, List<Outcome<Appended>> outcomes) {
         if (replicas.noneOffline()) {
@@ -258,7 +258,7 @@ public final class DataGroup implements ClusterMachine {
         var offline = offline().stream().filter(id -> !replicas.isEnding(id)).toList();
         emptied.retainAll(offline);
         if (!offline.isEmpty()) {
-            // Small partitions are online before a large one has been copied.
+            // Small partitions come first, so that they don't wait for the copy of a large one.
             var now = image;
             var bySize = offline.stream().collect(Collectors.partitioningBy(id -> records(now, id) > SMALL_RECORDS));
             for (var batch : List.of(bySize.get(false), bySize.get(true))) {
@@ -279,7 +279,7 @@ public final class DataGroup implements ClusterMachine {
         var query = ReplicaQuery.read(json, RecordJson.Unknown.REFUSE);
         return query instanceof ReplicaQuery.TopicSizes
                 ? RecordJson.toBytes(new ReplicaQuery.Sizes(sizes()))
-                : new CatchUp.Answerer(replicas).answer(query);
+                : new CatchUp.Responder(replicas).answer(query);
     }
 
     /** The size of each topic's partitions in this group on this node, in bytes, by its name. Thread-safe. */

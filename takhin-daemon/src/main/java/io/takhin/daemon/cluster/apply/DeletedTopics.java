@@ -31,7 +31,7 @@ public final class DeletedTopics {
         return new DeletedTopics(snapshot.index(), snapshot.image(), commands.deleted());
     }
 
-    /** Whether a topic is deleted that a data group learnt of at an index of the metadata. */
+    /** Whether a topic has been deleted, given the metadata index at which a data group learned of it. */
     boolean has(TopicId id, long metadataIndex) {
         return later.contains(id) || (metadataIndex <= index && image.topic(id).isEmpty());
     }

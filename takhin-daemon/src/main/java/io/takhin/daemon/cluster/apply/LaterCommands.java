@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a starting node needs to know about the metadata log after the newest snapshot, before that is replayed. */
+/**
+ * Scans the metadata log after the newest snapshot at the start of a node, before that log is replayed, for deleted
+ * topics and the feature level.
+ */
 public final class LaterCommands {
 
     private static final Logger LOG = LoggerFactory.getLogger(LaterCommands.class);

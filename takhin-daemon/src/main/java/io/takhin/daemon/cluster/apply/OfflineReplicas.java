@@ -32,7 +32,7 @@ public final class OfflineReplicas {
 
     OfflineReplicas() {}
 
-    /** Sets who is told when a log goes offline or online. The listener must not block. */
+    /** Sets the listener that is called when a log goes offline or online. It must not block. */
     public void onChange(Consumer<PartitionId> listener) {
         changed = listener;
     }

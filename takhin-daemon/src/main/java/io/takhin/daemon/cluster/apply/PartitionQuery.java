@@ -9,7 +9,7 @@ public sealed interface PartitionQuery {
 
     /** Reads complete batches, see {@link ReadRequest}. */
     record Read(long offset, int bytesMax, boolean atLeastOneBatch, boolean committedOnly) implements PartitionQuery {
-        /** The question for a request. */
+        /** Converts a read request to the form that is sent between nodes. */
         public static Read of(ReadRequest request) {
             return new Read(
                     request.offset(),

@@ -42,7 +42,7 @@ public final class ReplicaCopies {
         }
     }
 
-    /** A peer whose answers are counted and arrive within the limit. */
+    /** Wraps a peer so that the bytes of its replies are counted and throttled. */
     RaftGroupMachine.Source from(RaftGroupMachine.Source peer) {
         return query -> {
             if (ended) {

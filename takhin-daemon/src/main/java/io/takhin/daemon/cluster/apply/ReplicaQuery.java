@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface ReplicaQuery {
 
-    /** Reads the question in a message. {@code unknown} says what happens to members of a later release. */
+    /**
+     * Parses the request in a message. {@code unknown} decides whether fields of a later release are ignored or
+     * refused.
+     */
     static ReplicaQuery read(PeerMessage message, RecordJson.Unknown unknown) throws IOException {
         if (message.kind() != PeerMessage.Kind.QUERY) {
             throw new IOException("not a question");
@@ -24,7 +27,7 @@ public sealed interface ReplicaQuery {
         return read(message.content(), unknown);
     }
 
-    /** Whether nodes that are not members of the cluster may ask this question. */
+    /** Whether nodes that are not members of the cluster may send this request. */
     static boolean isPublic(ByteBuffer query) {
         return switch (read(query, RecordJson.Unknown.IGNORE)) {
             case Hello _, Admit _ -> true;
@@ -42,7 +45,7 @@ public sealed interface ReplicaQuery {
         };
     }
 
-    /** Reads a question. */
+    /** Parses a request from JSON. */
     static ReplicaQuery read(ByteBuffer json, RecordJson.Unknown unknown) {
         var bytes = new byte[json.remaining()];
         json.duplicate().get(bytes);
@@ -65,9 +68,9 @@ public sealed interface ReplicaQuery {
     record Hello() implements ReplicaQuery {}
 
     /**
-     * Tells a node that waits to be added that it belongs to this cluster. {@code recoveries} counts forced recoveries,
-     * and {@code index} is the metadata log index of the last membership change. {@code placed} is true if the node
-     * gets its data groups one by one, null otherwise.
+     * Assigns a node that waits to be added to this cluster. {@code recoveries} is the number of forced recoveries, and
+     * {@code index} the metadata log index of the last membership change. {@code placed} is true if the node gets only
+     * the data groups that are placed on it, and null if it gets all.
      */
     record Join(
             String clusterId,
@@ -78,15 +81,15 @@ public sealed interface ReplicaQuery {
             @Nullable Boolean placed) implements ReplicaQuery {}
 
     /**
-     * Asks whether an initial voter with a new directory may take part. {@code votersKey} identifies its list of
-     * initial voters. The answer is a {@link PeerAdmission}.
+     * Requests admission for an initial voter with a new directory. {@code votersKey} identifies its list of initial
+     * voters. The reply is a {@link PeerAdmission}.
      */
     record Admit(String votersKey, int dataGroups, int nodeId, String incarnation) implements ReplicaQuery {
 
         /**
-         * This question if it comes from the node that it is about.
+         * Returns this request after checking that it comes from the node that it names.
          *
-         * @throws IOException if another node asks it
+         * @throws IOException if another node has sent it
          */
         public Admit from(PeerIdentity sender) throws IOException {
             if (sender.nodeId() != nodeId) {
@@ -136,7 +139,7 @@ public sealed interface ReplicaQuery {
      */
     record LogEnd(long term, long index, List<Integer> voters, boolean complete) {}
 
-    /** Tells that a node leads another data group now, so that its status is requested without delay. */
+    /** Announces that a node has become the leader of a data group, so that the receiver polls its status at once. */
     record Elected(int nodeId) implements ReplicaQuery {}
 
     /** Requests the {@link Sizes} of a data group's topics. */

@@ -22,9 +22,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * One attempt to recover a data group's offline replicas, while another thread applies entries. Their logs are
- * reopened, restored to the newest snapshot (or filled up to it from a peer), and brought up to date from the Raft log.
- * The entries since the snapshot are decided again, which is cheap; only the offline logs are written.
+ * One attempt to bring the offline partition logs of a data group back online, while the apply thread continues with
+ * the other partitions.
+ *
+ * <p>Each log is first restored to its state in the newest snapshot: damaged batches are replaced, missing records are
+ * copied from a peer, and later records are truncated. The entries after the snapshot are then read from the Raft log
+ * and decided again on a private image. Decisions are deterministic, so they have the same effects as the first time,
+ * and only those on the offline logs are carried out. The last entries are replayed while the apply thread is locked
+ * out, so that no entry is missed. A log goes online only if its state in the private image equals the published one. A
+ * log that fails at any step stays offline until the next attempt.
  */
 final class ReplicaRecovery {
 
@@ -114,8 +120,8 @@ final class ReplicaRecovery {
     }
 
     /**
-     * Replaces what is damaged by records of any other member that has all of them. Nothing is removed before such a
-     * member has answered.
+     * Replaces damaged batches by those of another member. Nothing is removed before a member has confirmed that it has
+     * the partition.
      */
     private void repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
         var failure =
@@ -143,8 +149,8 @@ final class ReplicaRecovery {
     }
 
     /**
-     * Copies records that the Raft log no longer has from any other member. Those of a compacted partition are all
-     * copied: the others may have removed tombstones that this log lacks.
+     * Copies records that the Raft log no longer has from another member. A compacted partition is copied completely,
+     * because the other replicas may have removed tombstones that this log has never seen.
      */
     private void copy(ReplicaLog log, PartitionState state) throws IOException {
         var failure = new IOException("its records from offset " + log.endOffset() + " to " + state.endOffset()
@@ -170,8 +176,8 @@ final class ReplicaRecovery {
     }
 
     /**
-     * Notes in the newest snapshot that a log lacks records. Otherwise a start during the copy would take what is
-     * missing at its end for records that compaction has removed.
+     * Marks a log as incomplete in the newest snapshot. Otherwise a restart during the copy would mistake the missing
+     * end of the log for records that compaction has removed.
      */
     private void noteIncomplete(PartitionId partition) throws IOException {
         var snapshot = history.snapshot().orElseThrow();

@@ -38,19 +38,23 @@ public final class Replicas {
     /** The topics that each group has dropped but that its newest snapshot may still include. */
     private final Map<Integer, Map<TopicId, TopicState>> dropped = new HashMap<>();
     /**
-     * The newest data group that has taken each log. Partitions move only to newer groups, which have higher numbers.
+     * For each log, the number of the newest data group that has claimed it. Only that group may write the log.
+     * Partitions move only to newer groups, which have higher numbers.
      */
     private final ConcurrentMap<PartitionId, Integer> owners = new ConcurrentHashMap<>();
 
     private final OfflineReplicas offline = new OfflineReplicas();
     /** Topics that the metadata log deletes, as found at startup. */
     private DeletedTopics deleted = DeletedTopics.NONE;
-    /** Those of them that a data group still has: their logs are neither opened nor created. */
+    /**
+     * The deleted topics that a data group still has until it replays their deletion. Their logs are neither opened nor
+     * created.
+     */
     private final Set<TopicId> ending = ConcurrentHashMap.newKeySet();
 
     private volatile Predicate<TopicId> moves = _ -> false;
 
-    /** Limits what all copies from other nodes receive together. */
+    /** Limits the total bandwidth of all copies from other nodes. */
     private final BandwidthLimit copies;
 
     /** Uses a store that is not open yet. */
@@ -69,7 +73,10 @@ public final class Replicas {
         store.onDamage(offline::damaged);
     }
 
-    /** Sets which topics' partitions can change their data group, so that a missing one need not be deleted. */
+    /**
+     * Sets the test for whether a topic's partitions can move to another data group. If so, a partition without a log
+     * here may exist elsewhere, and does not count as deleted.
+     */
     public void movesIf(Predicate<TopicId> condition) {
         moves = condition;
     }
@@ -95,12 +102,12 @@ public final class Replicas {
         return owner == null || owner <= group;
     }
 
-    /** The same for a group in a state, in which it may have released the partition. */
+    /** Whether a data group writes a partition's log, given its image, in which it may have released the partition. */
     boolean owns(DataGroupImage group, PartitionId partition) {
         return !group.partition(partition).released() && owns(group.group(), partition);
     }
 
-    /** The copies of one more data group. */
+    /** Creates the accounting of copies for another data group, within this node's bandwidth limit. */
     ReplicaCopies copies() {
         return new ReplicaCopies(copies);
     }
@@ -126,7 +133,8 @@ public final class Replicas {
                     group.partitions().filter(id -> !group.partition(id).released()));
             group.partitions().forEach(id -> {
                 var state = group.partition(id);
-                // The data group that a released partition has moved to knows its end.
+                // A released partition is not truncated here: only the data group that took it over knows its end
+                // offset.
                 if (state.released()) {
                     endOffsets.putIfAbsent(id, state.endOffset());
                 } else {

@@ -12,8 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a data group that is behind the leader's Raft log to a snapshot of the leader, by copying the missing records
- * (Raft §7). An installation that fails can be resumed or abandoned. No entries are applied meanwhile.
+ * Installs the leader's snapshot on a replica of a data group that needs entries which the leader has purged (Raft §7).
+ * It drops and opens topics to match the snapshot, lets a {@link CatchUp} copy the missing records of each partition,
+ * and then publishes the snapshot's image. A partition whose copy fails goes offline without stopping the others; only
+ * an unreachable leader fails the installation. It can then be resumed, or abandoned, which restores the earlier state.
+ * No entries are applied meanwhile.
  */
 final class SnapshotInstaller {
 
@@ -24,7 +27,7 @@ final class SnapshotInstaller {
     /** The state before an installation that has not finished, null otherwise. */
     private @Nullable DataGroupImage beforeInstall;
 
-    /** For the group whose image {@code newest} reads and {@code publish} replaces. */
+    /** Installs snapshots in the data group whose image is read by {@code newest} and replaced by {@code publish}. */
     SnapshotInstaller(
             Supplier<DataGroupImage> newest, Consumer<DataGroupImage> publish, Replicas replicas, Signals signals) {
         this.newest = newest;
@@ -33,7 +36,10 @@ final class SnapshotInstaller {
         this.signals = signals;
     }
 
-    /** Makes the logs and the image those of {@code target}, which the leader captured {@code ageMs} ago. */
+    /**
+     * Brings the partition logs and the image to the state {@code target}. {@code ageMs} is the age of this replica's
+     * own newest snapshot, an upper bound for how long it has been away.
+     */
     void install(DataGroupImage target, RaftGroupMachine.Source leader, long ageMs) throws IOException {
         var known = newest.get();
         boolean resumed = beforeInstall != null;
@@ -45,7 +51,8 @@ final class SnapshotInstaller {
                 target.group(),
                 target.partitions().filter(id -> !target.partition(id).released()));
         var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
-        // An earlier run may have left records of a partition that is new here; they were not recovered.
+        // An earlier process may have left records of a partition that is new to this replica. Its log was not
+        // recovered, so it is emptied.
         own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
 
         if (!resumed) {

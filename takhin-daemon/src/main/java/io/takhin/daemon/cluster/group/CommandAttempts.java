@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Sends one command again after each lost answer, until there is an answer or a deadline passes.
+ * Retries a command whenever its reply is lost, until there is a reply or the deadline passes.
  *
  * @param attempt sends the command once
  */

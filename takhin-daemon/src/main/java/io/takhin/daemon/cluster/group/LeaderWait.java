@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Delays answers about a Raft group until its next leader is known. A client that learns the new leader switches at
- * once; one that only learns that a node does not lead retries after a backoff (KIP-951), which is usually longer than
- * an election. Thread-safe.
+ * Delays NOT_LEADER responses for a Raft group until its next leader is known, so that they can name it (KIP-951). A
+ * client that learns the new leader switches at once. One that only learns that this node does not lead retries after a
+ * backoff, which is usually longer than an election. Thread-safe.
  */
 public final class LeaderWait {
 
-    /** Elections take about a hundredth of this. After it the client's own retries apply. */
+    /** Maximum delay, far longer than an election. After it, the client's own retries apply. */
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     /**
@@ -42,7 +42,10 @@ public final class LeaderWait {
         this.leader = leader;
     }
 
-    /** Returns the same answer, but delayed while it says that this node does not lead and no other leader is known. */
+    /**
+     * Returns a future with the same outcome. If that says that this node does not lead, and no other leader is known,
+     * it is delayed until one is.
+     */
     public <T> CompletableFuture<Outcome<T>> awaited(CompletableFuture<Outcome<T>> answer) {
         return answer.thenCompose(outcome -> {
             if (!isNotLeader(outcome)) {

@@ -7,13 +7,18 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Detects batches that overtook the first ones of their producer. A producer that the partition does not know may start
- * with any sequence number (KIP-360). But after an election, or while a partition is created, its first batches may
- * just have been refused. If a later one is appended before they are sent again, they never fit. Thread-safe.
+ * Detects a batch that has overtaken the first batches of its producer. A producer that a partition does not know may
+ * start with any sequence number (KIP-360). But after an election, or while a partition is created, its first batches
+ * may just have been refused while later ones are still in flight. If a later one were appended, the retries of the
+ * first ones would be rejected as out of order forever. So an unknown producer's batch with a sequence number other
+ * than 0 is refused for a short time, or until the batch with number 0 has arrived. Thread-safe.
  */
 final class ProducerStarts {
 
-    /** How long the first batches may be missing: nodes delay their refusals by up to a second. */
+    /**
+     * How long the first batches are waited for. Nodes delay their refusals by up to a second, and the producer retries
+     * only then.
+     */
     static final long DISORDER_NANOS = 2_000_000_000;
 
     private static final int STARTS_MAX = 10_000;

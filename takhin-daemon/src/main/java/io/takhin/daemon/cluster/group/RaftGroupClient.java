@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 public final class RaftGroupClient {
 
-    /** For commands whose earlier success can't be recognised. */
+    /** The outcome of a retry that was refused, for commands that can't tell whether their first attempt succeeded. */
     public static final RefusedAgain UNKNOWN =
             (_, refusal) -> CompletableFuture.completedFuture(CommandAttempts.unknown(refusal));
 

@@ -94,7 +94,10 @@ public final class RaftGroups {
         return Optional.ofNullable(data.get(number));
     }
 
-    /** The same without a replica that is being added or removed: requests go to the group's members then. */
+    /**
+     * Like {@link #data(int)}, but empty while the replica is being added or removed. Requests go to the group's
+     * members then.
+     */
     public Optional<DataGroupMember> serving(int number) {
         return data(number).filter(this::serves);
     }
@@ -157,7 +160,8 @@ public final class RaftGroups {
     public Map<String, Long> complete() {
         var complete = new HashMap<String, Long>();
         for (var group : data.values()) {
-            // Read first: a replica that an earlier entry took offline is found below.
+            // The index is read first, so that the check below finds any replica that an entry up to this index took
+            // offline.
             long applied = group.states().lastApplied();
             if (group.machine().isComplete()) {
                 complete.put(group.name(), applied);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A data group whose replica on this node may come and go.
+ * Reaches the leader of a data group whether or not this node has a replica of it, which can change at any time.
  *
  * @param name its name in messages
  * @param nodeId the id of this node

@@ -66,7 +66,10 @@ public record AddressUpdater(
         return unplaced().allMatch(group -> group.membership().all().anyMatch(node::equals));
     }
 
-    /** The leaders of the others use the addresses of the metadata group. */
+    /**
+     * The Raft groups without a placement. The leaders of the others copy the addresses from the metadata group by
+     * themselves.
+     */
     private Stream<RaftGroupMember<?>> unplaced() {
         return groups.all()
                 .filter(group -> !(group instanceof DataGroupMember data)
@@ -79,14 +82,20 @@ public record AddressUpdater(
                 members.learners().stream().map(this::current).toList());
     }
 
-    /** This node does not know whether others reach it at its new address; the next leader updates that. */
+    /**
+     * Returns a member with the address that it now reports. This node keeps its own recorded address, because it can't
+     * know whether others reach it at a new one; the next leader updates that.
+     */
     private NodeAddress current(NodeAddress node) {
         return node.id() == groups.metadata().nodeId() || monitor.steadyMs(node.id()) < STEADY_MS
                 ? node
                 : new NodeAddress(node.id(), registry.addressOf(new RaftMember(node.id(), node.raft())));
     }
 
-    /** Two members that swap their addresses are updated together. */
+    /**
+     * Whether no two members would have the same address. If two members swap their addresses, they are updated
+     * together.
+     */
     private static boolean isUnambiguous(Membership members) {
         return members.all().map(NodeAddress::raft).distinct().count()
                 == members.all().count();

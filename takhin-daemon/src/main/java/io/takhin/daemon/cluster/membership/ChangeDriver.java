@@ -20,19 +20,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the membership change in the metadata, on the metadata leader: changes all groups without a placement one
- * after the other to the step's membership, then continues with the next step. The state is in the metadata and the
- * groups only, so that a new leader can continue.
+ * Carries out the {@link MembershipChange} that is stored in the metadata. It runs on the metadata leader, whenever the
+ * metadata, the leadership or the status of a member changes.
  *
- * <p>Ratis stages a new node as a voter, which gets its vote when it has caught up. A new node is never added as a
- * learner first: Ratis 3.3.0 would not let it vote before its next restart.
+ * <p>A change is a list of steps, and each step names the membership that the cluster should have next. For the current
+ * step, the driver visits the metadata group and every data group that has no placement, one after the other, and makes
+ * that group's leader change its members. A leader that has no vote in the new membership transfers its leadership
+ * first. When all groups have committed the new membership, the driver proposes {@code AdvanceChange}, which starts the
+ * next step or ends the change. If a group is not ready, the driver returns, and the next call tries again. Data groups
+ * with a placement are changed by {@code MemberDriver} instead.
+ *
+ * <p>If the change is not complete at its deadline, the driver proposes {@code RollBackChange}. The goal then becomes
+ * the change's fallback membership, which is reached in the same way. A rollback has no deadline.
+ *
+ * <p>All progress is stored in the metadata and in the configurations of the Raft groups; the fields of this class only
+ * avoid repeated work. Every action is idempotent, and an outdated {@code AdvanceChange} has no effect. So a new leader
+ * continues a change from any point. A node joins the metadata group first and leaves it last, so it knows the metadata
+ * for as long as it has other replicas.
+ *
+ * <p>A new voter is <em>staged</em> by Ratis: the leader replicates the log to it, and adds it to the configuration
+ * only once it has caught up. It is never added as a learner first, because Ratis 3.3.0 would not let it vote before
+ * its next restart.
  */
 public final class ChangeDriver {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeDriver.class);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** How long a group may answer that it is changing before a rollback forces it to stop. */
+    /**
+     * During a rollback, how long a Raft group may refuse the change because it is still staging a node. Its leader is
+     * then made to step down.
+     */
     private static final long REFUSED_NANOS_MAX = 2_000_000_000L;
 
     private final RaftGroups groups;
@@ -40,7 +58,7 @@ public final class ChangeDriver {
     private final MetadataClient metadata;
     private final Clock clock;
 
-    // For the current goal.
+    // The progress towards the membership of the current step; reset when the step changes.
     private String goalKey = "";
     private final Set<RaftReplica> reached = new HashSet<>();
     private long sinceNanos;
@@ -92,8 +110,8 @@ public final class ChangeDriver {
     }
 
     /**
-     * A leaving node leaves the metadata group last, because it would not learn of the other steps afterwards; a
-     * joining node joins that group first.
+     * Returns the Raft groups to change, in order. A joining node joins the metadata group first. A leaving node leaves
+     * it last, because it would not learn of the remaining steps afterwards.
      */
     private List<RaftGroupMember<?>> order(Membership goal) {
         var all = groups.all()
@@ -173,8 +191,8 @@ public final class ChangeDriver {
     }
 
     /**
-     * Ends the staging of a new node, which would otherwise join after the rollback. A leader that steps down discards
-     * it.
+     * During a rollback, makes a leader step down that is still staging the new node. Ratis has no other way to cancel
+     * that, and the node would otherwise join after the rollback.
      */
     private void endStaging(RaftGroupMember<?> group, RaftMember leader, MembershipChange change) {
         if (change.rollingBack() && System.nanoTime() - sinceNanos >= REFUSED_NANOS_MAX) {

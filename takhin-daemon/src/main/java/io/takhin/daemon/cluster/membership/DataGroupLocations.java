@@ -25,15 +25,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaders and members of all data groups, as known to this node: of its own replicas, and otherwise from what
- * leaders report. Thread-safe; does not block.
+ * The leaders and members of all data groups, as known to this node. It knows them from its own replicas, and for other
+ * data groups from the status that their leaders report. Thread-safe; does not block.
  */
 public final class DataGroupLocations {
 
     /** Maximum lag in entries of a replica that counts as in sync. */
     private static final long IN_SYNC_ENTRIES_MAX = 1000;
 
-    /** Some requests need the replicas of thousands of partitions, which belong to a few groups. */
+    /**
+     * How long the replicas of a data group are cached. Some requests need those of thousands of partitions, which
+     * belong to a few groups.
+     */
     private static final long FRESH_NANOS = 100_000_000L;
 
     private final RaftGroups groups;
@@ -108,7 +111,10 @@ public final class DataGroupLocations {
         return next.committed == null ? new Report(next.leader, next.led, known.committed) : next;
     }
 
-    /** Tells the other members that this node leads a data group, of which they may have no replica. */
+    /**
+     * Notifies the other members that this node now leads a data group. Those without a replica of it would otherwise
+     * learn that only from their next poll.
+     */
     public void announceLeadership() {
         var metadata = groups.metadata();
         if (groups.image().control().isPlaced()) {
@@ -229,7 +235,7 @@ public final class DataGroupLocations {
 
     /** Sends commands to the leader of a data group. */
     public RaftGroupClient client(int number) {
-        // A replica on this node can leave a placed group before the answer.
+        // The local replica of a placed data group may be removed before the reply arrives.
         return groups.data(number)
                 .filter(_ -> !groups.image().control().isPlaced())
                 .map(RaftGroupMember::client)
@@ -250,7 +256,10 @@ public final class DataGroupLocations {
                 .orElseGet(() -> unreported(number));
     }
 
-    /** A group that has had no leader since this node started has not left the nodes of its placement. */
+    /**
+     * The location of a data group that has had no leader since this node started. Without a leader it can't have
+     * moved, so it is assumed to be on the nodes of its placement.
+     */
     private Location unreported(int number) {
         var nodes = groups.image()
                 .control()

@@ -13,7 +13,10 @@ final class ElectionRate {
 
     private static final long WINDOW_MS = 60_000;
 
-    /** One or two elections and a transfer, for a node that stopped and another for its return. */
+    /**
+     * The number of new terms in a minute that orderly operation explains: one or two elections and a transfer when a
+     * node stops, and as many when it returns.
+     */
     private static final int CALM_MAX = 6;
 
     /** A node that stops transfers its leadership first, and its peers learn within this time that it stops. */

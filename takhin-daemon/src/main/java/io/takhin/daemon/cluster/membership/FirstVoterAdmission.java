@@ -30,11 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the other initial voters of a cluster whether this node, whose directory is new, was a member before. Each of
- * them records the first incarnation of a node. A majority has to admit this one, so a second incarnation always meets
- * a voter that knows the first.
+ * Obtains admission for an initial voter whose data directory is new. The node can't know whether the cluster is new as
+ * well, or whether it was a member before and has lost its disk, in which case it must not vote. So it sends its
+ * incarnation to the other initial voters. Each of them durably records the first incarnation that it sees of a node,
+ * and refuses any other. A majority has to admit the node, so a second incarnation always meets a voter that knows the
+ * first.
  *
- * <p>A voter answers at its Raft address from its start on, before its Raft groups run.
+ * <p>A voter serves these requests at its Raft address from its start on, before its Raft groups run.
  */
 public final class FirstVoterAdmission implements PeerMessageHandler {
 
@@ -85,8 +87,8 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
         var known = NodeIdentity.of(options.directory());
         var identity = known.orElseGet(() -> NodeIdentity.fresh(options, NodeIdentity.Stage.ASKING));
         if (known.isEmpty()) {
-            // Written before the first question: after a crash the node must have the incarnation that the others
-            // know.
+            // Written before the first request: after a crash the node must have the incarnation that the others have
+            // recorded.
             identity.write(options.directory());
         }
         return new FirstVoterAdmission(identity, options).await(port, closed, waitsFor);
@@ -127,7 +129,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
         }
     }
 
-    /** After this, only the node's next handler records incarnations. */
+    /** Stops recording incarnations. The handler that serves the port next takes that over. */
     private synchronized void end() {
         ended.countDown();
     }

@@ -10,15 +10,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recognises nodes that don't belong to the cluster, whatever they claim: removed nodes keep a valid certificate.
+ * Recognises nodes that don't belong to the cluster. That is needed because a removed node keeps a valid certificate.
  *
- * <p>A configuration is replaced only when a majority of its voters has the next one (Raft §6). So this node knows the
- * members if a majority of the voters that it knows has no newer configuration. If it lags, or is isolated, all nodes
- * count as members: a new leader may be one that it does not know yet. Thread-safe.
+ * <p>A node may only be treated as removed if this node's own configuration is current. A configuration is replaced
+ * only when a majority of its voters has the next one (Raft §6), so it is current if a majority of its voters reports
+ * no newer one. If this node can't confirm that, because it lags or is isolated, all nodes count as members: the new
+ * leader may be a node that it does not know yet. Thread-safe.
  */
 final class FormerMembers {
 
-    /** A removed node completes its clients' requests and stops by itself, long before this. */
+    /**
+     * How long a removed node is still served. It completes its clients' requests and exits by itself long before this.
+     */
     private static final long GRACE_MS = 30_000;
 
     /** If this node has not compared its configuration for this long, it may be outdated. */

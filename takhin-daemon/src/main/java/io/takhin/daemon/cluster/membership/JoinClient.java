@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 import javax.net.ssl.SSLException;
 
-/** Checks a node at an address before it is added, and tells it which cluster to join. Blocks the caller. */
+/** Checks the node at an address before it is added, and sends it the cluster to join. Blocks the caller. */
 public record JoinClient(
         RaftGroupIds ids, RaftReplica metadata, String clusterId, Peers peers, IntSupplier featureLevel) {
 
@@ -75,7 +75,7 @@ public record JoinClient(
         return System.nanoTime() + Math.min(timeout.toNanos(), atMost.toNanos());
     }
 
-    /** Asks the node until its state is one of these. */
+    /** Polls the node until its state is one of these. */
     private Found probe(NodeAddress node, long deadline, Set<Found> wanted) {
         for (var delay = Duration.ZERO; ; delay = RETRY) {
             try {

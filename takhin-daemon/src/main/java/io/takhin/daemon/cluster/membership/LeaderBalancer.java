@@ -15,9 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distributes the leaders of the data groups over the nodes. Moves leadership away from nodes that are drained,
- * shutting down, not serving clients or out of disk space. Each leader decides for itself by the same rule, so they
- * agree once they see the same nodes.
+ * Moves the leadership of Raft groups to where it should be. Every node runs it periodically and decides only about the
+ * groups that it leads itself; there is no coordinator.
+ *
+ * <p>A node that is drained, does not serve clients or is out of disk space gives up all its groups at once. A node
+ * with offline partition logs gives up leadership to one that has none. Otherwise each data group has a preferred
+ * leader, which is a function of the metadata alone, so all nodes agree on it and no group moves back and forth.
+ * Leadership moves there only when nothing speaks against it: the preferred node has been reachable for a while, has
+ * caught up and has all records, the group has had no recent elections, and no membership change, split or move is in
+ * progress.
  */
 public final class LeaderBalancer {
 
@@ -48,7 +54,7 @@ public final class LeaderBalancer {
     /** Used by the thread that balances. */
     private final ElectionRate elections = new ElectionRate();
 
-    /** Balances the groups of a node; {@code condition} tells how that is. */
+    /** Balances the Raft groups of a node; {@code condition} returns the current condition of that node. */
     public LeaderBalancer(
             RaftGroups groups,
             MemberMonitor monitor,
@@ -67,7 +73,8 @@ public final class LeaderBalancer {
         var now = metadata.control();
         var own = condition.get();
         boolean leaves = now.drained().contains(self()) || !canLead(own);
-        // A split changes the preferred leaders, and clients are still backing off from the one before it.
+        // Balancing pauses during a split, which changes the preferred leaders with each new data group while clients
+        // are still backing off from the previous step.
         boolean held =
                 now.change() != null || now.placement().isSplitting() || clock.millis() < now.leadersHeldUntilMs();
         for (var group : groups.all().toList()) {

@@ -97,7 +97,10 @@ public record LeaderRequests(
                 .isPresent();
     }
 
-    /** Waits for the next status of the members if there is no result by the last one: they may be ready since. */
+    /**
+     * Evaluates a check against the members' status, and waits for their next status if it gives no result: a member
+     * may have become ready since the last poll.
+     */
     private Optional<Integer> awaitStatus(Supplier<Optional<Integer>> node) {
         return groups.signals().await(node, System.nanoTime() + STATUS_NANOS);
     }

@@ -93,8 +93,8 @@ public final class MemberMonitor {
     }
 
     /**
-     * Uses the leaders' information about their followers. Listeners answer no questions, so only their leaders know
-     * whether they are reachable.
+     * Updates the reachability of members from what the local leaders know about their followers. Learners don't reply
+     * to status requests, so only their leaders know whether they are reachable.
      */
     public void followersAnswered(List<NodeStatus.Led> led) {
         long now = System.nanoTime();
@@ -102,7 +102,7 @@ public final class MemberMonitor {
         for (var each : led) {
             for (var follower : each.followers()) {
                 long at = now - follower.silentMs() * 1_000_000;
-                // A new leader takes all followers for reachable, also those that have left the cluster.
+                // A new leader initially considers all followers reachable, even those that have left the cluster.
                 boolean belongs = each.group().equals(group.name()) || members.contains(follower.nodeId());
                 if (belongs && now - at < ALIVE_NANOS) {
                     followed.merge(follower.nodeId(), at, Math::max);

@@ -9,8 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The processes of the members that have contacted this node, and how much of the log their disks are known to have. A
- * second process of a running member is a copy; one whose disk has less is an old disk. Thread-safe.
+ * Remembers which process each member is, and how much of each Raft log its disk is known to have. That detects two
+ * ways of breaking Raft's assumptions. A second process with the identity of a running member runs on a copy of its
+ * data directory. A member whose logs end before what it is known to have runs on an older disk image. Both are
+ * refused. Thread-safe.
  */
 final class MemberProcesses {
 
@@ -50,7 +52,7 @@ final class MemberProcesses {
         }
 
         KnownProcess with(NodeStatus status) {
-            // Without the data groups that it has given up.
+            // Data groups that the member no longer has a replica of are forgotten.
             var newest = new HashMap<>(status.committed());
             newest.replaceAll((group, index) -> Math.max(index, committed.getOrDefault(group, index)));
             return new KnownProcess(
@@ -118,8 +120,9 @@ final class MemberProcesses {
     }
 
     /**
-     * The entries that a log has lost, for users. A data group that is missing was given up: a disk from before the
-     * node got it also lacks the entry of the metadata that placed it there.
+     * Describes the entries that a member's logs have lost, for users. A data group that is missing entirely does not
+     * count, because the member may have removed its replica. That hides no old disk: one from before the node got the
+     * group also lacks the metadata entry that placed it there.
      */
     private static Optional<String> lost(Map<String, Long> had, Map<String, Long> has) {
         return had.entrySet().stream()

@@ -135,7 +135,10 @@ record MembershipPlan(
         return new MembershipPlan(what, before, fallback, steps.subList(0, count), lines.subList(0, count), joining);
     }
 
-    /** Whether joining nodes get their data groups one by one, see {@link PlacementMachine}. */
+    /**
+     * Whether joining nodes get only the data groups that are placed on them, instead of all; see
+     * {@link PlacementMachine}.
+     */
     boolean isPlaced(MetadataImage image) {
         return image.control().isPlaced()
                 || (image.control().placement().balancing() && PlacementMachine.grows(before, after()));

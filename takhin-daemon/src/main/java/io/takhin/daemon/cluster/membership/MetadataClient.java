@@ -24,7 +24,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and changes the cluster's own state in the metadata. Blocks the caller. */
+/**
+ * Reads the metadata and proposes commands about the cluster itself, such as membership changes and placements. Blocks
+ * the caller.
+ */
 public final class MetadataClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataClient.class);

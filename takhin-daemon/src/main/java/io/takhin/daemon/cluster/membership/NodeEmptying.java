@@ -12,7 +12,7 @@ import java.util.Optional;
 public record NodeEmptying(
         RaftGroups groups, DataGroupLocations locations, MemberMonitor monitor, MetadataClient metadata) {
 
-    /** Refuses to empty a node if no other nodes can have its replicas. */
+    /** Refuses to empty a node if no other node can take over its replicas. */
     void refuse(int id) {
         var control = metadata.control();
         var placed = control.placed().stream().filter(group -> group.has(id)).toList();

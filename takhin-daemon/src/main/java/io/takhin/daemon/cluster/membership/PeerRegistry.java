@@ -44,8 +44,9 @@ public final class PeerRegistry implements PeerGate {
     private static final Duration COPY_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * How long this node waits for its own answer at its recorded address. On a busy machine it may be late, and the
-     * wrong conclusion would change the Raft configurations. Where nobody accepts a connection, it does not wait.
+     * How long this node waits for a reply from itself at its recorded address. On a busy machine the reply may be
+     * late, and wrongly concluding that the node has moved would change the Raft configurations. A refused connection
+     * ends the wait at once.
      */
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -84,7 +85,7 @@ public final class PeerRegistry implements PeerGate {
         incomplete = newIncomplete;
     }
 
-    /** Sets who serves nodes without a certificate, which want to join. */
+    /** Sets the handler for nodes without a certificate, which may want to join. */
     public void newcomers(PeerLink.Newcomers server) {
         newcomers = server;
     }

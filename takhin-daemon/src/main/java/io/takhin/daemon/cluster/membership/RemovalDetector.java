@@ -28,7 +28,7 @@ public final class RemovalDetector {
 
     private final AtomicBoolean noticed = new AtomicBoolean();
 
-    /** Monitors a node; {@code end} stops it and receives the cluster id. */
+    /** Monitors a node; {@code end} shuts it down and receives the cluster id. */
     public RemovalDetector(RaftGroupMember<?> metadata, RaftOptions options, Consumer<String> end) {
         this.metadata = metadata;
         this.options = options;

@@ -40,7 +40,7 @@ public record NodeIdentity(
 
     /** The stages of becoming a member. */
     public enum Stage {
-        /** An initial voter that asks the others whether it was a member before. */
+        /** The node is an initial voter that waits for the others to confirm that it has not been a member before. */
         ASKING,
         /** The node may vote. */
         MEMBER,

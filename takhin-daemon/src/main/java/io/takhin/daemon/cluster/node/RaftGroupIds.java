@@ -21,7 +21,7 @@ public final class RaftGroupIds {
     private final int recoveries;
     private final List<Integer> hosted;
     private final UUID metadata;
-    /** The numbers of the data groups whose ids were asked for. */
+    /** The number of each data group whose id has been computed so far, for the reverse lookup. */
     private final Map<UUID, Integer> numbers = new ConcurrentHashMap<>();
 
     /** The ids for a new cluster, whose nodes have all groups. */

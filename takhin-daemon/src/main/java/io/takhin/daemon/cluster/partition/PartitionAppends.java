@@ -120,7 +120,10 @@ public final class PartitionAppends {
                         reply -> AppendReply.read(ByteBuffer.wrap(reply), 1).getFirst()));
     }
 
-    /** An append that has overtaken others succeeds when the caller sends all of them again. */
+    /**
+     * Refuses an append that has overtaken earlier ones with a retriable error. It succeeds when the caller sends all
+     * of them again in order.
+     */
     private static Outcome<Appended> refusedForNow(Outcome<Appended> outcome) {
         return outcome instanceof Outcome.Rejected<Appended>(var rejection)
                         && rejection.reason() == Reason.OUT_OF_ORDER_SEQUENCE

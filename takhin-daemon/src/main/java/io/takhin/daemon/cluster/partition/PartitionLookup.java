@@ -46,8 +46,8 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
     }
 
     /**
-     * Whether this node answers for a partition. In a cluster with placements others do while it has no replica, or one
-     * that is still being filled.
+     * Whether this node serves requests for a partition itself. In a cluster with placements it forwards them while it
+     * has no replica, or one that is still being copied.
      */
     boolean isHere(PartitionId id, Assigned assigned) {
         return assigned.group()

@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the {@link PartitionQuery}s of nodes without a replica, and reads these answers. */
+/**
+ * Serves the {@link PartitionQuery} requests of nodes that have no replica of a partition, and parses the replies for
+ * the sender.
+ */
 public record PartitionQueryHandler(PartitionRequests requests, PartitionViews views) {
 
     /** Maximum size of the batches in an answer, except for a single larger one. */
@@ -48,7 +51,7 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
     /** The part of a {@link PartitionStatus} that only nodes with a replica know. */
     private record Extent(long startOffset, long highWatermark, long lastStableOffset, long sizeBytes) {}
 
-    /** The answer to a question, an {@link Outcome} in the form of {@link ProposalReply}. */
+    /** Handles a request. The reply is an {@link Outcome} in the format of {@link ProposalReply}. */
     public CompletableFuture<byte[]> answer(PartitionId id, PartitionQuery query) {
         return outcome(id, query).thenApply(ProposalReply::toBytes);
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Asks the leaders of partitions that have no replica on this node. Thread-safe; does not block. */
+/** Forwards requests for partitions that have no replica on this node to their leaders. Thread-safe; does not block. */
 public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, Peers peers) {
 
     private static final long SIZES_MS = 1000;
@@ -44,10 +44,11 @@ public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, P
     }
 
     /**
-     * Asks the leader of a partition's data group. Rejected with NOT_READY if there is none, or it does not answer.
+     * Sends a request to the leader of a partition's data group. It is rejected with NOT_READY if there is no leader,
+     * or the leader does not reply.
      *
      * @param group the number of the data group
-     * @param read reads the answer
+     * @param read parses the reply
      */
     <T> CompletableFuture<Outcome<T>> query(PartitionId id, int group, PartitionQuery query, Function<byte[], T> read) {
         var request = new ReplicaQuery.OnPartition(id.topicId(), id.partition(), query);

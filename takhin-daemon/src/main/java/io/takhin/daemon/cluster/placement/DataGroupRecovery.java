@@ -26,8 +26,11 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Continues a data group that has lost its majority for good with the most up-to-date log of the remaining nodes. A new
- * group takes over its partitions, so that the lost nodes can't continue the old one if they return. Blocks the caller.
+ * Recovers the partitions of a data group that has permanently lost its majority. It inspects the Raft logs of all
+ * reachable members, refuses if they can still elect a leader, and otherwise chooses the survivor with the most
+ * up-to-date log. A new data group on that node then takes over the partitions, as in a split. The old group is never
+ * used again, so lost nodes that return can't continue it with another history. Records that only the lost nodes had
+ * are lost. Blocks the caller.
  */
 public record DataGroupRecovery(
         RaftGroups groups,
@@ -72,7 +75,10 @@ public record DataGroupRecovery(
                 TopicDistribution.partitionsByGroup(image)[lost.group()]);
     }
 
-    /** The node to continue with; empty if there is none, and the operator accepts their loss. */
+    /**
+     * Returns the node whose log is continued. Empty if no node has the records and the operator has accepted their
+     * loss.
+     */
     private Optional<Integer> survivor(DataGroupPlacement lost, ClusterRecoverGroup.Request request) {
         var survivors = groups.metadata().members().stream()
                 .filter(member -> monitor.alive(member.id()))
@@ -101,7 +107,10 @@ public record DataGroupRecovery(
         return best.map(Survivor::node);
     }
 
-    /** Empty if the node has no replica. Nothing is decided without its answer: it may have what the others lack. */
+    /**
+     * Inspects a member's log; empty if it has no replica. A member that does not reply fails the recovery, because it
+     * may have entries that the others lack.
+     */
     private Optional<Survivor> query(int group, RaftMember member) {
         try {
             var answer =
@@ -122,7 +131,7 @@ public record DataGroupRecovery(
         }
     }
 
-    /** Answers for this node's replica of a data group; blocks. */
+    /** Reports the end of this node's log of a data group. Blocks. */
     public byte[] answer(DataGroupMember group, ReplicaQuery.InspectLog query) throws IOException {
         if (query.apply()) {
             if (metadata.control()

@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows the {@link PlacementPlanner} the cluster as this node knows it, and carries out what it plans. */
+/**
+ * Runs the {@link PlacementPlanner} on the metadata leader. It gives the planner this node's view of the nodes and data
+ * groups, proposes the resulting commands, and lets the {@link Regrouper} carry out the steps of a split.
+ */
 public final class PlacementDriver {
 
     private static final Logger LOG = LoggerFactory.getLogger(PlacementDriver.class);

@@ -12,9 +12,25 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Carries out the {@link Regrouping} in the metadata. No record is copied: the first data group releases the
- * partitions, and the second one continues their logs. They accept no records for a moment meanwhile. Each step can be
- * repeated, also late and by a node that no longer leads the metadata group.
+ * Carries out the {@link Regrouping} that is stored in the metadata: it hands over some partitions from one data group,
+ * the source, to another, the target. Both groups are on the same nodes, so no record is copied. The target continues
+ * the same partition logs, and only their offsets and producer state are transferred. The metadata leader runs these
+ * steps:
+ *
+ * <p>First, the source commits {@code Release}. From that entry on it refuses appends to the partitions, and its reply
+ * has their final state. Second, a majority of the source takes a snapshot that includes the release. That syncs the
+ * partition logs, which is needed because the target's Raft log will not contain the earlier records. Third, the target
+ * commits {@code Adopt} with that state, and a majority of it takes a snapshot too, because a node that restarts
+ * discards logs that no snapshot names. Last, the caller proposes {@code EndRegrouping}, which directs clients to the
+ * target and lets the source forget the partitions.
+ *
+ * <p>So at most one of the groups accepts appends to a partition at any time, and every acknowledged record is durable
+ * on a majority throughout. Between the release and the last step, clients get retriable errors for these partitions.
+ * Every step is idempotent and harmless if it comes late. After a failure, this node or the next metadata leader simply
+ * starts again from the first one.
+ *
+ * <p>The same steps replace a data group that has permanently lost its majority. Such a source can't commit a release,
+ * so the state is taken from its surviving replica instead.
  *
  * @param groups reaches the data groups
  */
@@ -26,15 +42,22 @@ public record Regrouper(DataGroups groups) {
         /** Commits a command in a group. */
         CommandReply command(int group, DataCommand command) throws IOException;
 
-        /** Waits until the snapshots of a majority include an entry; with -1, what they have applied. */
+        /**
+         * Waits until a majority of a data group has a snapshot that includes an entry. With index -1, the snapshots
+         * must include what each replica has applied now.
+         */
         void awaitSnapshot(int group, long index) throws IOException;
 
-        /** The state of a group that has lost its majority, after a node has applied and stored all of its log. */
+        /**
+         * Returns the state of a data group that has lost its majority, as the surviving node has it after applying its
+         * whole log, committed or not, and taking a snapshot.
+         */
         DataGroupImage remainder(int group, int node) throws IOException;
     }
 
     /**
-     * Moves the state of the partitions, and returns the command that directs clients to their next group.
+     * Transfers the state of the partitions, and returns the command that completes the regrouping. The caller proposes
+     * it.
      *
      * @param metadata the metadata at {@code metadataIndex}, which has this regrouping
      */
@@ -52,7 +75,8 @@ public record Regrouper(DataGroups groups) {
         // A new data group has no feature level yet, and must not continue the partitions at a lower one.
         groups.command(regrouping.to(), new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
         var reply = groups.command(regrouping.to(), new DataCommand.Adopt(adopted));
-        // The first group forgets the partitions afterwards, and a node discards logs that no snapshot names.
+        // The source forgets the partitions after this regrouping, and a restarting node discards logs that no snapshot
+        // names.
         groups.awaitSnapshot(regrouping.to(), reply.index());
         return new MetadataCommand.EndRegrouping(regrouping);
     }
@@ -60,11 +84,12 @@ public record Regrouper(DataGroups groups) {
     private List<DataSnapshot.Topic> released(Regrouping regrouping, MetadataImage metadata, long metadataIndex)
             throws IOException {
         int from = regrouping.from();
-        // Otherwise the group could open a new partition after the release, and append to it.
+        // The source must have opened all partitions of these topics first. Otherwise it could open one after the
+        // release, and append to it.
         for (var topic : regrouping.topics(metadata)) {
             groups.command(from, new DataCommand.PlaceTopic(topic, metadataIndex));
         }
-        // Most of the records are on disk before appends stop, so that the second snapshot is quick.
+        // This snapshot syncs most of the records while appends continue, so that the one after the release is quick.
         groups.awaitSnapshot(from, -1);
         var reply = groups.command(from, new DataCommand.Release(regrouping.partitions()));
         groups.awaitSnapshot(from, reply.index());

@@ -29,7 +29,10 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /** How long a majority waits for the other members, which would have to copy the records that they lack. */
+    /**
+     * How long the remaining members are waited for once a majority has its snapshot. A member that is left behind may
+     * have to copy records later.
+     */
     private static final Duration GRACE = Duration.ofMillis(300);
 
     @Override
@@ -77,7 +80,7 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
     /** Completes when a member's snapshot includes an entry, or with -1 what the member has applied. */
     private CompletableFuture<Void> snapshot(int group, RaftMember member, long index) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        // Asking for an index that is not there yet starts a snapshot.
+        // Requesting an index beyond the newest snapshot starts a new snapshot.
         return query(group, member, index < 0 ? Long.MAX_VALUE : index, Duration.ZERO)
                 .thenCompose(first -> reached(group, member, first, index < 0 ? first.applied() : index, deadline));
     }

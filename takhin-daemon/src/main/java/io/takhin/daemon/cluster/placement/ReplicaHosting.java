@@ -41,10 +41,13 @@ public final class ReplicaHosting {
     private final HostedDataGroups hosted;
     private final DataGroupLocations locations;
 
-    /** When the placement of each group first lacked a replica that is being added here, by the group's number. */
+    /**
+     * For each data group by number, when this node first saw that its replica, which was still being added, is no
+     * longer in the placement.
+     */
     private final Map<Integer, Long> cancelledNanos = new HashMap<>();
 
-    /** The groups that have had their present replica on this node as a member. */
+    /** The data groups whose present replica on this node has been a member at some time. */
     private final Set<Integer> admitted = new HashSet<>();
 
     /** The last failure of each group, which is logged only once. */
@@ -112,7 +115,8 @@ public final class ReplicaHosting {
 
     private DataGroupMember open(DataGroupPlacement placement) throws IOException {
         int number = placement.group();
-        // Only a node that never had the group can be one of its initial voters: another may have voted before.
+        // This node may be an initial voter only if it never had a replica of the group. Otherwise it may have voted
+        // before, and would now vote with an empty log.
         var seed = Optional.ofNullable(placement.seed())
                 .filter(known -> hosted.isFirst(number)
                         && known.voters().stream().anyMatch(voter -> voter.id() == node.nodeId()))
@@ -131,8 +135,9 @@ public final class ReplicaHosting {
     }
 
     /**
-     * A replica that the placement has is kept although the group lacks it, because the leader adds it. One that has
-     * stopped can't be added any more, and is reopened.
+     * Whether this node's replica of a data group should be deleted. A replica that is in the placement is kept even if
+     * it is not a member yet, because the leader will add it. One that has stopped can't be added any more, so it is
+     * deleted and opened again. Any other is deleted once the group has committed a configuration without it.
      */
     private boolean isObsolete(DataGroupMember member, DataGroupPlacement placement) {
         int number = member.number();
@@ -163,7 +168,7 @@ public final class ReplicaHosting {
         int number = member.number();
         admitted.remove(number);
         cancelledNanos.remove(number);
-        // First, so that a restart does not miss the log.
+        // Recorded first: otherwise a restart after the log was deleted would refuse to start without it.
         hosted.left(number);
         groups.remove(number);
         member.proposer().close();

@@ -53,14 +53,13 @@ public final class Peers implements AutoCloseable {
                         : new Outcome.Unknown<>("node " + peer.id() + " did not answer: " + failure.getMessage()));
     }
 
-    /** Sends a question to a peer. */
+    /** Sends a request to a peer's replica of a Raft group. */
     public CompletableFuture<byte[]> query(UUID group, RaftMember peer, ReplicaQuery query) {
         return send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(RecordJson.toBytes(query)));
     }
 
     /**
-     * Sends a question after a delay, to follow what the peer does not report by itself. Does not block, even if the
-     * peer must be connected first.
+     * Sends a request after a delay, for callers that poll. Does not block, even if the peer must be connected first.
      */
     public CompletableFuture<byte[]> queryLater(UUID group, RaftMember peer, ReplicaQuery query, Duration delay) {
         var later = CompletableFuture.delayedExecutor(
@@ -77,7 +76,7 @@ public final class Peers implements AutoCloseable {
         return client.send(peer, new PeerMessage(kind, group, content));
     }
 
-    /** A peer as a blocking source of answers. */
+    /** Returns a peer as a blocking source of snapshots and records. */
     public RaftGroupMachine.Source source(UUID group, RaftMember peer) {
         return query -> await(peer, send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(query)));
     }

@@ -145,8 +145,8 @@ public final class OfflineNode {
     }
 
     /**
-     * Prepares the node to be added to the cluster that another one continues by {@link #force}. It keeps its data
-     * groups, and copies the metadata again. On disk on return.
+     * Prepares this node to be added to the cluster that another node has recovered with {@link #force}. It keeps its
+     * data groups, and will copy the metadata again. On disk on return.
      */
     public void rejoin() throws IOException {
         backUp();

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The other nodes of a stopped node's cluster that answer at their Raft addresses, as the node's own log has them.
+ * The other nodes of a stopped node's cluster that are running. Their Raft addresses are taken from the stopped node's
+ * log.
  *
  * @param nodes their identities, with the last entries on their disks
  */
@@ -30,7 +31,7 @@ public record RunningNodes(List<PeerIdentity> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    /** Asks the nodes one after the other, each for up to two seconds. */
+    /** Contacts the other members one after the other, and waits up to two seconds for each. */
     public static RunningNodes besides(OfflineNode node, NodeTls tls) throws IOException {
         var identity = node.identity();
         var members = node.groups().getFirst();

@@ -38,9 +38,9 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Changes of topics, submitted on any node. Checks that depend on the node (configs, number of replicas) are made here
- * against the newest image; all others are part of the leader's decision. Then the data groups are updated. A lost
- * answer is an unknown outcome.
+ * Creates, changes and deletes topics, on any node. Checks that depend on the node, such as those of configs and of the
+ * replication factor, are made here against the newest image; all others are part of the replicated decision. After the
+ * metadata has changed, the data groups are updated. A lost reply is an unknown outcome.
  */
 public final class TopicChanges {
 
@@ -93,7 +93,7 @@ public final class TopicChanges {
         int wanted = topic.replicationFactor() == NewTopic.DEFAULT
                 ? Math.min(options.replicationFactor(), voters())
                 : topic.replicationFactor();
-        // The caller has already checked an explicit assignment, which may include listeners.
+        // The caller has already checked an explicit assignment, which may include learners.
         if (topic.assignment().isEmpty() && wanted > voters()) {
             return refused(Reason.INVALID_REPLICATION_FACTOR, voters() + " voters can't host " + wanted + " replicas");
         }
@@ -125,7 +125,10 @@ public final class TopicChanges {
                 .orElseGet(request);
     }
 
-    /** Completes when there are data groups with a number of replicas, unless every voter has all. */
+    /**
+     * Adds data groups with a replication factor if the cluster has placements and no such groups yet, and completes
+     * when they exist.
+     */
     private CompletableFuture<Outcome<Boolean>> withGroups(int replicas, ChangeOptions how) {
         if (voters() <= PlacementMachine.REPLICAS && !image().control().isPlaced()) {
             return CompletableFuture.completedFuture(Outcome.done(true));
@@ -145,7 +148,10 @@ public final class TopicChanges {
                 })));
     }
 
-    /** The outcome of a creation that was refused after a lost answer, possibly because of its own result. */
+    /**
+     * Determines the outcome of a retried creation that was refused: the topic may exist because the first attempt
+     * succeeded.
+     */
     private CompletableFuture<Outcome<CommandReply>> created(TopicId id, CommandReply reply) {
         return metadata.applied(reply)
                 .thenApply(_ -> image().topic(id)
@@ -211,7 +217,10 @@ public final class TopicChanges {
                 })));
     }
 
-    /** The outcome of a deletion that was refused after a lost answer: the topic is gone. */
+    /**
+     * Determines the outcome of a retried deletion that was refused: the topic may be gone because the first attempt
+     * succeeded.
+     */
     private static Outcome<CommandReply> deleted(Optional<TopicState> topic, CommandReply reply) {
         return topic.map(gone -> Outcome.done(new CommandReply(null, gone, 0, reply.index())))
                 .orElseGet(reply::outcome);

@@ -161,7 +161,7 @@ public final class Verification {
         }
     }
 
-    /** Answers the questions of a comparison. */
+    /** Serves the requests of the node that runs a comparison. */
     public static byte[] answer(ReplicaHashes hashes, RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
         if (query instanceof ReplicaQuery.Extents) {
             return RecordJson.toBytes(hashes.applied(group));

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's settings for the cluster itself.
+ * The part of the metadata that describes the cluster itself rather than its topics: membership changes, drained nodes,
+ * dynamic configs and the placement of data groups.
  *
  * @param change the membership change in progress
  * @param last the id of the last completed change, empty before the first one
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param leadersHeldUntilMs time until which leaders are not rebalanced, in ms since the epoch
  * @param configs broker configs set at run time, by name: of a node under its id, of all nodes under
  *     {@link #ALL_NODES}, of a consumer group under {@link #group}
- * @param placements where the data groups are; null if every voter has all, as before {@link #placement}
+ * @param placements on which nodes the data groups are; null if every voter has all of them, see {@link #placement}
  */
 public record ClusterControl(
         @Nullable MembershipChange change,
@@ -55,7 +56,10 @@ public record ClusterControl(
         return placements == null ? ClusterPlacement.NONE : placements;
     }
 
-    /** Whether data groups have replicas on some of the nodes, instead of on every voter. */
+    /**
+     * Whether each data group has a placement that names its nodes. Otherwise every voter has a replica of every data
+     * group.
+     */
     public boolean isPlaced() {
         return !placement().groups().isEmpty();
     }

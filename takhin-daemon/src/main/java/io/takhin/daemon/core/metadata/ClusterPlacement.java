@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On which nodes the data groups of a cluster have replicas.
+ * The placements of all data groups, and the state of balancing and of a split in progress.
  *
  * @param balancing whether new nodes get their share and lost ones are replaced; otherwise only nodes that are emptied
  *     lose their replicas
@@ -33,12 +33,15 @@ public record ClusterPlacement(
         emptied = emptied.stream().sorted().distinct().toList();
     }
 
-    /** Whether clients have reassigned replicas. The cluster then only replaces nodes, so that it undoes nothing. */
+    /**
+     * Whether a client has reassigned replicas. The cluster then only repairs and no longer balances, so that it does
+     * not undo the client's plan.
+     */
     public boolean isReassigned() {
         return groups.stream().anyMatch(group -> group.reassignment() != null);
     }
 
-    /** Whether a data group takes partitions from another one, or gives it some. It keeps its nodes meanwhile. */
+    /** Whether a data group is the parent or the child of a split in progress. It does not move meanwhile. */
     public boolean isSplitting(int group) {
         return groups.stream()
                 .anyMatch(child -> child.parent() != null && (child.group() == group || child.parent() == group));

@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the number of the data group
  * @param nodes the ids of the nodes, sorted
- * @param replicas how many there should be; fewer nodes while the cluster has no more. 0 if the group has lost its
- *     majority for good: its partitions move to another one
- * @param version increases with each change of the nodes, so that a node can report which one it has carried out
- * @param seed how a group begins that was just added; null after another change, and for groups that the cluster began
- *     with
- * @param parent the group that it takes half of the partitions of, null once it has them
- * @param reassignment what a client requested, null if the cluster chooses the nodes
+ * @param replicas the replication factor; {@code nodes} has fewer while the cluster lacks nodes. It is 0 if the group
+ *     is <em>given up</em>: it has permanently lost its majority, and its partitions move to a new group
+ * @param version increases with each change of the nodes, so that outdated plans are rejected and a node can report
+ *     which version it has carried out
+ * @param seed the initial voters and term of a group that was just added; null once its nodes have changed, and for the
+ *     groups that the cluster began with
+ * @param parent the group whose partitions it is taking over in a split or a replacement; null once it has them
+ * @param reassignment the nodes that a client requested, null if the cluster chooses them
  */
 public record DataGroupPlacement(
         int group,
@@ -43,7 +44,7 @@ public record DataGroupPlacement(
         return new DataGroupPlacement(group, newNodes, replicas, version, null, parent, reassignment);
     }
 
-    /** A copy that has all partitions that it takes from another group. */
+    /** Returns a copy without a parent, which marks the split that created this group as complete. */
     public DataGroupPlacement complete() {
         return new DataGroupPlacement(group, nodes, replicas, version, seed, null, reassignment);
     }
@@ -58,12 +59,15 @@ public record DataGroupPlacement(
         return moved.nodes.equals(nodes) ? this : moved;
     }
 
-    /** A copy that is replaced by another group, and stays on these nodes until that has its partitions. */
+    /**
+     * Returns a copy that is marked as given up. The group stays on these nodes until its replacement has taken over
+     * its partitions.
+     */
     DataGroupPlacement givenUp(List<Integer> remaining) {
         return new DataGroupPlacement(group, remaining, 0, version + 1, null, null, null);
     }
 
-    /** Whether the group is being replaced by another one. */
+    /** Whether the group has permanently lost its majority and is replaced by another one. */
     public boolean isGivenUp() {
         return replicas == 0;
     }

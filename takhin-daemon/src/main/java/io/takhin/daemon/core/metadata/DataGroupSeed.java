@@ -3,7 +3,7 @@ package io.takhin.daemon.core.metadata;
 import java.util.List;
 
 /**
- * How a data group begins that was added to a cluster.
+ * The initial state of a data group that is added to a running cluster.
  *
  * @param voters its initial voters
  * @param term its first term. Partitions of another group can change to it only if this is higher than the term there,

@@ -81,7 +81,7 @@ public sealed interface MetadataCommand {
     /** Starts a membership change that was planned when {@code last} was the last completed one. */
     record StartChange(MembershipChange change, String last) implements MetadataCommand {}
 
-    /** All groups have the membership of a change's current step. */
+    /** Completes the current step of a membership change, after all Raft groups have reached its membership. */
     record AdvanceChange(String id, int step, boolean rollingBack) implements MetadataCommand {}
 
     /** Starts to roll back a membership change. */
@@ -91,8 +91,9 @@ public sealed interface MetadataCommand {
     record AbandonChange() implements MetadataCommand {}
 
     /**
-     * Places data groups on nodes. Groups with the next numbers are added to the cluster. Refused if another one no
-     * longer has the version that is given, since the plan is outdated then.
+     * Sets the placements of data groups. A placement with the next unused number adds a data group to the cluster. The
+     * command is rejected if the version of an existing placement differs from the given one, since the plan is
+     * outdated then.
      */
     record PlaceGroups(List<DataGroupPlacement> placements) implements MetadataCommand {
         /** Copies the list. */
@@ -114,7 +115,8 @@ public sealed interface MetadataCommand {
     }
 
     /**
-     * Replaces a data group that has lost its majority for good by a new one, which takes over what one node has.
+     * Replaces a data group that has permanently lost its majority by a new one, which continues from the state of one
+     * surviving node.
      *
      * @param next the new group on that node, with the old one as its parent
      * @param withoutRecords true if no node has the group any more, so that its partitions restart at offset 0; null
@@ -125,10 +127,12 @@ public sealed interface MetadataCommand {
     /** Moves a data group to the nodes that a client has chosen (KIP-455). */
     record ReassignGroup(int group, Reassignment reassignment) implements MetadataCommand {}
 
-    /** Starts to change the data group of some partitions, if no others change theirs. */
+    /** Starts to hand over partitions to another data group. Only one regrouping can be in progress. */
     record StartRegrouping(Regrouping regrouping) implements MetadataCommand {}
 
-    /** The partitions are in their next data group. */
+    /**
+     * Completes a regrouping: the partitions now belong to the new data group, and clients are directed to its leader.
+     */
     record EndRegrouping(Regrouping regrouping) implements MetadataCommand {}
 
     /**

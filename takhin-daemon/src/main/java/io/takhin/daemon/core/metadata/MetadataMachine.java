@@ -242,7 +242,10 @@ public final class MetadataMachine {
                 : Optional.of("a topic's configs have at most " + CONFIG_CHARS_MAX + " characters, not " + chars);
     }
 
-    /** For changes that data groups must not learn of while partitions of the topic change their group. */
+    /**
+     * Decides a change of a topic, but rejects it while partitions of that topic are handed over to another data group.
+     * The two groups could otherwise disagree about the topic.
+     */
     private static Decision ofStableTopic(MetadataImage image, TopicId id, Function<TopicState, Decision> decide) {
         var regrouping = image.control().placement().regrouping();
         return ofTopic(

@@ -23,10 +23,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Decides on which nodes data groups are, and in which groups partitions are. Pure, like {@link MetadataMachine}. */
+/**
+ * Decides the metadata commands that place data groups on nodes and assign partitions to data groups. It checks that a
+ * planned change is still valid, since the planner's view may be outdated. Pure, like {@link MetadataMachine}.
+ */
 public final class PlacementMachine {
 
-    /** The number of replicas of a data group, unless topics ask for another one. */
+    /** The default replication factor of data groups. Up to this number of voters, every voter has every data group. */
     public static final int REPLICAS = 3;
 
     /** Maximum number of data groups, which limits the size of their placement in the metadata. */
@@ -36,8 +39,8 @@ public final class PlacementMachine {
     private PlacementMachine() {}
 
     /**
-     * The control state in which a membership change starts. When a cluster grows beyond {@link #REPLICAS} voters, its
-     * data groups stay on the nodes that they have.
+     * Returns the cluster's state at the start of a membership change. When a cluster grows beyond {@link #REPLICAS}
+     * voters, its data groups are pinned to their present nodes, so that the new voter does not get a replica of each.
      */
     static ClusterControl pinned(MetadataImage image, MembershipChange change) {
         var control = image.control();
@@ -50,7 +53,9 @@ public final class PlacementMachine {
                 : control;
     }
 
-    /** Each group keeps as many replicas as any of its topics requires. */
+    /**
+     * Places each data group on the given voters, with the highest replication factor that one of its topics requires.
+     */
     private static ClusterPlacement pinned(MetadataImage image, List<Integer> nodes) {
         var replicas = new int[image.dataGroups()];
         Arrays.fill(replicas, REPLICAS);
@@ -64,7 +69,7 @@ public final class PlacementMachine {
                         .toList());
     }
 
-    /** Whether a cluster grows beyond the number of nodes that all have all data groups. */
+    /** Whether a cluster grows beyond the size up to which every voter has every data group. */
     public static boolean grows(Membership before, Membership after) {
         return before.voters().size() <= REPLICAS && after.voters().size() > REPLICAS;
     }
@@ -112,7 +117,10 @@ public final class PlacementMachine {
         return !all.groups().isEmpty() && added.group() == all.groups().size() && added.seed() != null;
     }
 
-    /** A new group takes partitions only from one on the same nodes, which gives them to no other. */
+    /**
+     * Whether a split is valid: the new data group must be on the same nodes as its parent, and the parent must not be
+     * in another split.
+     */
     private static boolean canSplit(ClusterPlacement all, DataGroupPlacement added) {
         return added.parent() == null
                 || all.group(added.parent())
@@ -166,8 +174,8 @@ public final class PlacementMachine {
     }
 
     /**
-     * Replaces a data group that has lost its majority for good. A split that it takes part in ends with the partitions
-     * that have changed their group so far.
+     * Replaces a data group that has permanently lost its majority. If it takes part in a split, that split ends with
+     * the partitions that have been handed over so far.
      */
     static Decision replace(MetadataImage image, ReplaceGroup command) {
         var next = command.next();
@@ -215,7 +223,7 @@ public final class PlacementMachine {
                 .toList();
     }
 
-    /** Starts to change the group of some partitions to the one that is split from it. */
+    /** Starts to hand over some partitions from the parent of a split to its child. */
     static Decision start(MetadataImage image, Regrouping regrouping) {
         var all = image.control().placement();
         if (regrouping.equals(all.regrouping())) {
@@ -236,7 +244,10 @@ public final class PlacementMachine {
                 : Decision.reject(CHANGE_UNDER_WAY, "these partitions can't change their data group now");
     }
 
-    /** Ends a change of groups; topics that were deleted meanwhile are ignored. */
+    /**
+     * Ends a regrouping by assigning its partitions to the new data group. Topics that were deleted meanwhile are
+     * ignored.
+     */
     static Decision end(MetadataImage image, Regrouping regrouping) {
         var all = image.control().placement();
         if (!regrouping.equals(all.regrouping())) {

@@ -6,15 +6,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Partitions that change from one data group to another on the same nodes. No record is copied: the first group ends
- * its appends, and the second one continues.
+ * One step of a split: a set of partitions that is handed over from one data group to another on the same nodes. No
+ * record is copied. The first group stops appending to the partitions' logs, and the second one continues them.
  *
  * @param from the number of the present group
  * @param to the number of the next group
  */
 public record Regrouping(int from, int to, List<PartitionId> partitions) {
 
-    /** Maximum number of partitions that change together, for a moment in which they accept no records. */
+    /** Maximum number of partitions in one step. They accept no records while they are handed over. */
     public static final int PARTITIONS_MAX = 50;
 
     /** Copies the list. */
@@ -22,12 +22,16 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
         partitions = List.copyOf(partitions);
     }
 
-    /** The next partitions to change: all of a group, or so many that both groups have the same number in the end. */
+    /**
+     * Chooses the partitions of the next step. With {@code all}, the steps hand over every partition of the first
+     * group; otherwise they continue until both groups have equally many. The result has no partitions when that is
+     * reached.
+     */
     public static Regrouping next(MetadataImage image, int from, int to, boolean all) {
         var counts = TopicDistribution.partitionsByGroup(image);
         int wanted = Math.min(PARTITIONS_MAX, all ? counts[from] : Math.max(0, counts[from] - counts[to]) / 2);
         var next = new ArrayList<PartitionId>();
-        // Each topic is divided first; then those with an odd number give one more partition.
+        // First each topic is divided evenly. Then topics with an odd number of partitions give one more.
         for (int surplusMin = all ? Integer.MIN_VALUE : 2; next.size() < wanted; surplusMin--) {
             for (var topic : image.topicsByName()) {
                 take(topic, from, to, surplusMin, wanted, next);
@@ -36,7 +40,10 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
         return new Regrouping(from, to, next);
     }
 
-    /** Adds partitions of a topic while the first group would have at least this many more of them. */
+    /**
+     * Adds partitions of a topic to {@code next} while the first group has at least {@code surplusMin} more of that
+     * topic's partitions than the second, up to {@code wanted} in total.
+     */
     private static void take(TopicState topic, int from, int to, int surplusMin, int wanted, List<PartitionId> next) {
         if (next.size() < wanted) {
             long taken =

@@ -31,7 +31,7 @@ public record ReplicaAssignment(List<List<Integer>> nodes) {
         nodes = nodes.stream().limit(end).map(List::copyOf).toList();
     }
 
-    /** The form in records: null for an empty assignment, which JSON omits. */
+    /** Returns the assignment as it is stored: null if it is empty, so that JSON omits it. */
     static @Nullable ReplicaAssignment kept(@Nullable ReplicaAssignment assignment) {
         return assignment == null || assignment.isEmpty() ? null : assignment;
     }
@@ -46,7 +46,10 @@ public record ReplicaAssignment(List<List<Integer>> nodes) {
         return partition < nodes.size() ? nodes.get(partition) : List.of();
     }
 
-    /** A copy for a topic that has {@code partitions} partitions and gets more with their own assignment. */
+    /**
+     * Returns the assignment of a topic with {@code partitions} partitions, extended by the assignment of the
+     * partitions that are added.
+     */
     ReplicaAssignment followed(int partitions, ReplicaAssignment more) {
         var all = new ArrayList<List<Integer>>(partitions + more.nodes.size());
         IntStream.range(0, partitions).forEach(partition -> all.add(of(partition)));

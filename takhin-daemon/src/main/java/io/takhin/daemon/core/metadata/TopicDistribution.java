@@ -15,8 +15,9 @@ public final class TopicDistribution {
     private TopicDistribution() {}
 
     /**
-     * The data groups for the partitions of a new topic. In a cluster with placements, only groups that have as many
-     * replicas as the topic are used; if there are none, those that have more, or else those that have most.
+     * Chooses the data groups for the partitions of a new topic. In a cluster with placements, it uses the groups with
+     * the topic's replication factor. If there are none, it uses those with a higher factor, or else those with the
+     * highest one.
      */
     static List<Integer> groups(MetadataImage image, TopicId id, int replicationFactor, int partitions) {
         return inTurn(candidates(image, replicationFactor), id, 0, partitions);
@@ -32,7 +33,10 @@ public final class TopicDistribution {
         return inTurn(candidates(image, replicas), topic.id(), topic.partitionCount(), total);
     }
 
-    /** The first group depends on the topic, so that small topics are distributed as well. */
+    /**
+     * Assigns partitions to data groups round-robin. The first group depends on the topic, so that topics with few
+     * partitions are distributed as well.
+     */
     static List<Integer> inTurn(List<Integer> groups, TopicId id, int from, int toExclusive) {
         int start = (int) Long.remainderUnsigned(id.leastSignificantBits(), groups.size());
         return IntStream.range(from, toExclusive)

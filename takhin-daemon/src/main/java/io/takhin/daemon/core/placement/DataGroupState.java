@@ -18,7 +18,10 @@ public record DataGroupState(boolean hasLeader, int term, List<Integer> members,
         members = List.copyOf(members);
     }
 
-    /** Whether it works with the members of a placement. */
+    /**
+     * Whether the data group has a leader and its members are the nodes of this placement, so that no move is in
+     * progress.
+     */
     public boolean isSettled(DataGroupPlacement placement) {
         return hasLeader && members.equals(placement.nodes());
     }

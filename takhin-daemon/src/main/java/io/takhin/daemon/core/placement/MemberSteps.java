@@ -6,7 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** The steps in which the members of a data group become those of its placement. Pure. */
+/**
+ * Computes the single membership changes that bring a data group from its present members to the nodes of its
+ * placement. Pure.
+ */
 public final class MemberSteps {
 
     private MemberSteps() {}

@@ -14,15 +14,21 @@ public record PlacementNode(NodeAddress address, String rack, State state, long 
 
     /** Whether a node can have replicas. */
     public enum State {
-        /** It can get more. */
+        /** The node can receive more replicas. */
         USABLE,
-        /** It has just become reachable: it can get new, empty data groups, but nothing is copied to it. */
+        /**
+         * The node has just become reachable, or can't lead now. It can get new, empty data groups, but no records are
+         * copied to it.
+         */
         STARTING,
-        /** It is unreachable for a short time. It keeps what it has. */
+        /** The node has been unreachable for a short time. It keeps its replicas. */
         UNREACHABLE,
-        /** It is unreachable for a long time. Its replicas are re-created if other nodes can have them. */
+        /**
+         * The node has been unreachable for longer than {@code raft.replaceAfter}. Its replicas are re-created on other
+         * nodes if possible.
+         */
         LOST,
-        /** All of its replicas move to other nodes. */
+        /** An operator has requested that all replicas of the node move to other nodes. */
         EMPTIED
     }
 
@@ -31,7 +37,7 @@ public record PlacementNode(NodeAddress address, String rack, State state, long 
         return address.id();
     }
 
-    /** The node as it will be when it has started. */
+    /** Returns this node as it will be once it has finished starting, for predictions of later moves. */
     PlacementNode started() {
         return state == State.STARTING ? new PlacementNode(address, rack, State.USABLE, freeBytes) : this;
     }

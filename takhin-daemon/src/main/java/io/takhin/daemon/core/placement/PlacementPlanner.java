@@ -30,16 +30,37 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the data groups of a cluster that has grown beyond three voters: replaces nodes that are lost or being emptied,
- * adds groups for new nodes, and balances the rest, a few moves at a time. Pure; an instance is the view of one moment.
- * The {@link PlacementMachine} refuses what was planned from an outdated one.
+ * Decides which data groups a cluster should have, and on which nodes. It applies to clusters that have grown beyond
+ * three voters; in smaller ones every voter has every data group. The metadata leader creates a planner from its
+ * present view of the cluster, proposes what it returns, and discards it. The planner is a pure function of that view
+ * and remembers nothing, so a new leader simply plans again.
+ *
+ * <p>There are two kinds of changes. A <em>move</em> changes the nodes of a data group and copies its records.
+ * {@link Placer} computes all desirable moves in order of urgency, and {@link #nextMoves} selects those that may start
+ * now: at most two data groups are copied at a time, and each node receives at most one. A <em>split</em> adds a data
+ * group. For each replication factor in use, the cluster should have as many data groups as voters, so that every node
+ * can lead one. While it has fewer, {@link #nextSplit} adds a group on the nodes of the largest one, its parent. Later
+ * calls hand over half of the parent's partitions in steps, each a {@link Regrouping}, which copies no records. If no
+ * group has two partitions to divide, empty groups are added instead.
+ *
+ * <p>The plans keep these invariants. Nothing is planned during a membership change. Only one split runs at a time, and
+ * neither its parent nor its child moves meanwhile. Moves that only improve the balance wait until all splits are done,
+ * while repairs of other groups do not. A data group without a leader keeps its placement, because only its leader
+ * could carry out a move. A new group starts in a term above that of all others, so the leader epoch of a partition
+ * never decreases.
+ *
+ * <p>The view may be outdated. That is safe because each placement has a version, and {@link PlacementMachine} rejects
+ * a command that is based on an old one.
  */
 public final class PlacementPlanner {
 
     /** Maximum number of groups that are copied at the same time. */
     private static final int COPIES_MAX = 2;
 
-    /** How far the first term of a new group is ahead of the others, see {@link DataGroupSeed}. */
+    /**
+     * The first term of a new data group exceeds the highest known term by this much, so that it is still ahead if its
+     * parent holds elections during the split. See {@link DataGroupSeed}.
+     */
     private static final int TERMS_AHEAD = 10_000;
 
     private final MetadataImage image;
@@ -63,7 +84,10 @@ public final class PlacementPlanner {
                 IntStream.range(0, placement.groups().size()).mapToObj(states).toList();
     }
 
-    /** The moves that begin now. At most one node copies a group, and a node copies one at a time. */
+    /**
+     * Returns the moves that may start now, given the copies that are already running. Moves that only remove a replica
+     * copy nothing, so they are not limited.
+     */
     public List<PlacementMove> nextMoves() {
         if (image.control().change() != null) {
             return List.of();
@@ -72,7 +96,7 @@ public final class PlacementPlanner {
         var busy = new HashSet<Integer>();
         running.forEach(group -> busy.addAll(group.adding(state(group).members())));
         int free = COPIES_MAX - running.size();
-        // A group that is split before it moves needs half of the copies.
+        // Balancing waits for the splits: a data group that is split first has only half as much to copy.
         boolean balances =
                 balances() && !placement.isSplitting() && incomplete().isEmpty();
         var moves = new ArrayList<PlacementMove>();
@@ -89,7 +113,10 @@ public final class PlacementPlanner {
         return moves;
     }
 
-    /** A move that waits for an unreachable node does not hold up others. */
+    /**
+     * Whether a data group is being copied and counts towards {@link #COPIES_MAX}. A move that is stuck, because a node
+     * or the leader is unreachable, does not count, so that it can't hold up the others.
+     */
     private boolean isProgressing(DataGroupPlacement group) {
         return state(group).hasLeader() && !state(group).isSettled(group) && isReachable(group);
     }
@@ -100,7 +127,10 @@ public final class PlacementPlanner {
                 .allMatch(node -> node != null && node.state() != State.UNREACHABLE && node.state() != State.LOST);
     }
 
-    /** A group without a leader can't move, and its placement must continue to name the nodes that have it. */
+    /**
+     * Returns which kinds of moves are allowed for a data group. None are while it is being split or has no leader: it
+     * could not carry out the move, and its placement must continue to name the nodes that have its records.
+     */
     private Optional<Scope> scope(DataGroupPlacement group, boolean balances) {
         if (!state(group).hasLeader() || placement.isSplitting(group.group())) {
             return Optional.empty();
@@ -116,7 +146,10 @@ public final class PlacementPlanner {
         return placement.balancing() && !placement.isReassigned();
     }
 
-    /** The next change of the number of groups, or of the groups of partitions; empty if none is possible now. */
+    /**
+     * Returns the next command that adds a data group or continues a split; empty if there is nothing to do now. In a
+     * cluster that has grown beyond three voters but has no placements yet, it is the command that creates them.
+     */
     public Optional<MetadataCommand> nextSplit() {
         if (image.control().change() != null || placement.regrouping() != null) {
             return Optional.empty();
@@ -132,7 +165,11 @@ public final class PlacementPlanner {
         return incomplete().filter(_ -> balances()).flatMap(this::grown);
     }
 
-    /** The next step of a group that takes partitions from another one. */
+    /**
+     * Returns the next step of a split: a regrouping of more partitions, or the command that marks the split as
+     * complete. The split also ends early if the parent's term has caught up with the child's, because leader epochs
+     * would decrease. Empty if the group is not the child of a split, or a leader is missing.
+     */
     private Optional<MetadataCommand> continued(DataGroupPlacement child) {
         if (child.parent() == null || !state(child).hasLeader()) {
             return Optional.empty();
@@ -151,8 +188,9 @@ public final class PlacementPlanner {
     }
 
     /**
-     * A number of replicas that has too few groups. A cluster has one of each that is in use for each voter, so that
-     * each can lead one.
+     * Returns a replication factor for which the cluster has fewer data groups than voters; empty if there is none.
+     * Every voter should be able to lead one data group of each replication factor. A factor other than the default
+     * counts only while one of its groups has partitions, and none counts if too few nodes are reachable for it.
      */
     private Optional<Integer> incomplete() {
         return incomplete(placed, () -> TopicDistribution.partitionsByGroup(image));
@@ -179,12 +217,15 @@ public final class PlacementPlanner {
         return image.dataGroups() + groups.size() - placed.size();
     }
 
-    /** The number of nodes that can get a new group. */
+    /** The number of nodes that are reachable and have free space, and so can get a replica of a new data group. */
     private int reachable() {
         return placer().choose(nodes.size()).size();
     }
 
-    /** The group with the most records among those with at least some partitions. */
+    /**
+     * Returns the data group with the most bytes among those with this replication factor and at least
+     * {@code partitionsMin} partitions. Among groups of about the same size, the one with the most partitions wins.
+     */
     private static Optional<DataGroupPlacement> largest(
             List<DataGroupPlacement> groups,
             int replicas,
@@ -198,7 +239,11 @@ public final class PlacementPlanner {
                         .thenComparingInt(group -> partitions[group.group()]));
     }
 
-    /** A new group gets half of the partitions of the largest one. If none can be divided, empty ones are added. */
+    /**
+     * Returns the command that adds data groups with a replication factor. It starts a split of the largest such group,
+     * or is empty while that group is moving or has an unreachable node. If no group has two partitions, it adds all
+     * missing groups at once, without partitions.
+     */
     private Optional<MetadataCommand> grown(int replicas) {
         var parent = largest(placed, replicas, TopicDistribution.partitionsByGroup(image), this::sizeBytes, 2);
         if (parent.isEmpty()) {
@@ -220,8 +265,8 @@ public final class PlacementPlanner {
     }
 
     /**
-     * The groups to add before a topic with this number of replicas is created; none if there are such groups, or if
-     * every voter has all groups.
+     * Returns the data groups that must be added before a topic with this replication factor can be created. The list
+     * is empty if such groups exist, or if every voter has every data group.
      */
     public Outcome<List<DataGroupPlacement>> groupsFor(int replicas) {
         if (placed.isEmpty() || placed.stream().anyMatch(group -> group.replicas() == replicas)) {
@@ -250,7 +295,11 @@ public final class PlacementPlanner {
                 .map(chosen -> added(image.dataGroups(), chosen, lost.replicas(), lost.group()));
     }
 
-    /** Each group whose term is unknown may be that far ahead of the known ones itself. */
+    /**
+     * Returns the first placement of a new data group, with a first term above that of all others. A group whose term
+     * is unknown may itself have started {@link #TERMS_AHEAD} above the known ones, so each of these adds that margin
+     * again.
+     */
     private DataGroupPlacement added(int number, List<Integer> ids, int replicas, @Nullable Integer parent) {
         long known = states.stream().mapToInt(DataGroupState::term).max().orElse(0);
         long unknown = states.stream().filter(state -> state.term() < 0).count();
@@ -262,7 +311,7 @@ public final class PlacementPlanner {
                 number, ids, replicas, new DataGroupSeed(voters, known + TERMS_AHEAD * (unknown + 1)), parent);
     }
 
-    /** The moves that have begun. */
+    /** Returns the moves and splits that are in progress, for display. */
     public List<PlacementMove> runningMoves() {
         return placed.stream()
                 .flatMap(group -> {
@@ -278,7 +327,10 @@ public final class PlacementPlanner {
                 .toList();
     }
 
-    /** All that follows the moves that have begun, if nothing else changes. A split is expected to halve a group. */
+    /**
+     * Predicts the splits and moves that will follow those in progress if nothing else changes, for display. A split is
+     * assumed to halve the size of a data group.
+     */
     public List<PlacementMove> laterMoves() {
         var groups = new ArrayList<>(placed);
         var partitions = Arrays.copyOf(TopicDistribution.partitionsByGroup(image), PlacementMachine.GROUPS_MAX);

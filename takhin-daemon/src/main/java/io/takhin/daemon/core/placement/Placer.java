@@ -27,22 +27,30 @@ import java.util.stream.Stream;
  */
 final class Placer {
 
-    /** A replica moves for balance only if the difference between two nodes shrinks by this part of it. */
+    /**
+     * A replica is moved for balance only if that reduces the difference between the loads of the two nodes by more
+     * than this fraction of the source node's load.
+     */
     private static final double GAIN_MIN = 0.1;
 
-    /** What a group without records counts for, so that leaders and future records are distributed too. */
+    /**
+     * A node's load is the bytes that it stores plus this much for each replica, so that empty data groups, and with
+     * them leaders and future records, are distributed too.
+     */
     static final long GROUP_BYTES = 64 << 20;
 
-    /** Replicas move off a node while less than this part of its space is free. */
+    /** Replicas move off a node while less than this fraction of its space is free. */
     private static final double FREE_MIN = 0.1;
 
-    /** A node gets replicas that need not move only if this part of its space stays free. */
+    /** A move that is not a repair must leave at least this fraction of the target node's space free. */
     private static final double FREE_WANTED = 0.2;
 
     /** Maximum number of replicas that a plan moves. */
     private static final int STEPS_MAX = 2000;
 
-    /** What a plan may change; each includes those before it. */
+    /**
+     * The kinds of moves that a plan may contain for a data group. Each scope also allows the moves of those before it.
+     */
     enum Scope {
         /** Moves replicas off nodes that are being emptied. */
         EMPTYING,
@@ -70,7 +78,9 @@ final class Placer {
         nodes.forEach(node -> capacity.put(node.id(), (double) node.freeBytes() + stored(node.id())));
     }
 
-    /** Counts a group on other nodes, or one more group. */
+    /**
+     * Records the placement of a new data group, or replaces that of a known one, and updates the loads of the nodes.
+     */
     void put(DataGroupPlacement group) {
         var before = groups.put(group.group(), group);
         if (before != null) {
@@ -156,8 +166,10 @@ final class Placer {
     }
 
     /**
-     * Replaces one node that leaves. Without a replacement a group shrinks only if the node can't return and no other
-     * will become usable: a lost node that returns would have to copy everything again.
+     * Replaces one node of a data group that is lost or being emptied. If there is no node to replace it, the group
+     * shrinks only if that node is being emptied or is no longer a voter, and no other node can become usable. A node
+     * that is merely lost stays in the placement: if it returned after its removal, it would have to copy everything
+     * again.
      */
     private Optional<PlacementMove> replacement(DataGroupPlacement group, IntPredicate leaves) {
         return first(group.nodes().stream().filter(leaves::test), gone -> {
@@ -241,7 +253,10 @@ final class Placer {
         return Optional.of(new PlacementMove(group, to, bytes(group), reason));
     }
 
-    /** The best node for another replica of a group beside {@code others}, on which a part of the space stays free. */
+    /**
+     * Returns the best node for another replica of a data group whose remaining replicas are on {@code others}. At
+     * least the fraction {@code free} of the node's space must stay free.
+     */
     private Optional<Integer> target(DataGroupPlacement group, List<Integer> others, double free) {
         return best(others, node -> is(node, State.USABLE) && !group.has(node) && fits(node, bytes(group), free));
     }

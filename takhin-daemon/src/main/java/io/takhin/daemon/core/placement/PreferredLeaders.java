@@ -12,9 +12,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the node that should lead each data group: the first one of its reassignment, and otherwise so that each node
- * leads about equally many. That is a bipartite matching, found by augmenting paths. Depends only on the metadata, so
- * that all nodes agree.
+ * Chooses the node that should lead each data group. For a group that a client has reassigned, it is the first node of
+ * the reassignment that is not drained. The other groups are distributed so that each node leads about equally many.
+ *
+ * <p>That is a bipartite matching of groups to the nodes that have their replicas, found by augmenting paths: each
+ * group is given to a node that leads fewer groups than a limit, if necessary after moving one of that node's groups to
+ * another node in the same way. The limit is raised only when that fails. The result depends only on the metadata, so
+ * all nodes agree on it.
  */
 public final class PreferredLeaders {
 
@@ -28,7 +32,8 @@ public final class PreferredLeaders {
     /** The id of the leader by the number of each group, except for groups whose nodes are all drained. */
     public static Map<Integer, Integer> of(Collection<DataGroupPlacement> groups, Collection<Integer> drained) {
         var leaders = new HashMap<Integer, Integer>();
-        // Each number of replicas by itself, because a topic uses only groups of one.
+        // Each replication factor is balanced separately, because all partitions of a topic are in groups with the same
+        // one.
         for (var equal : groups.stream()
                 .collect(Collectors.groupingBy(DataGroupPlacement::replicas))
                 .values()) {
@@ -46,7 +51,10 @@ public final class PreferredLeaders {
         }
     }
 
-    /** Finds a leader with at most {@code limit} groups, if necessary by finding another one for a group of it. */
+    /**
+     * Assigns a data group to a node so that no node gets more than {@code limit} groups, if necessary by reassigning
+     * another group of that node. Returns whether that was possible.
+     */
     private boolean lead(DataGroupPlacement group, int limit, Set<Integer> tried) {
         for (int node : candidates(group)) {
             var own = led(node);

@@ -61,8 +61,8 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /**
- * The resources that requests of Kafka clients change, for the audit log. Records, transactions, and the offsets that
- * members of consumer groups commit are not in it.
+ * Determines which resources a request of a Kafka client changes, for the audit log. Records, transactions, and the
+ * offsets that members of consumer groups commit are not audited.
  */
 final class ChangedResources {
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public final class ClientPattern {
 
-    /** The length after all repetitions are written out, at most. */
+    /** Maximum length of an expression after all its repetitions are expanded. */
     @Limit(
             of = "Regular expression in a request, in characters with repetitions written out",
             value = "refused with INVALID_REGULAR_EXPRESSION")

@@ -181,7 +181,7 @@ public record MetadataHandler(Partitions backend, AutoCreation autoCreation) imp
                     .setPort(node.port())
                     .setRack(node.rack()));
         }
-        // One more, or Kafka's collection grows at the last element.
+        // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
         var list = new MetadataResponseTopicCollection(topics.size() + 1);
         for (var topic : topics) {
             // Answer duplicates in the request only once.

@@ -20,7 +20,7 @@ final class BrokerConfigRules {
     /** Limits of a node's connections. */
     private static final Set<String> CONNECTIONS = Set.of("max.connections", "max.connections.per.ip");
 
-    /** What kafka-reassign-partitions sets (KIP-73). Only the node that copies is limited. */
+    /** The configs that kafka-reassign-partitions sets (KIP-73). Only the node that receives a copy is throttled. */
     private static final Set<String> THROTTLES =
             Set.of(ClusterControl.COPY_THROTTLE, "leader.replication.throttled.rate");
 

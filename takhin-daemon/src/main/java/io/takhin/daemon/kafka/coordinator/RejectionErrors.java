@@ -19,7 +19,10 @@ public final class RejectionErrors {
         };
     }
 
-    /** The error for a reason. Where a client would retry at the same node, the runtime must unload the partition. */
+    /**
+     * The error for a reason of a rejection. If a client would retry at the same node, the error must be one that makes
+     * the runtime unload the partition.
+     */
     public static Errors of(Rejection.Reason reason) {
         return switch (reason) {
             case NOT_READY, OVERLOADED -> Errors.NOT_LEADER_OR_FOLLOWER;

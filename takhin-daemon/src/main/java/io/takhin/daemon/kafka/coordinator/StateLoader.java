@@ -40,7 +40,10 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
     /** Longer than the backend's timeout for an append. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(60);
 
-    /** Reading a large state again and again would only cost. */
+    /**
+     * Delay before a partition that did not fit the heap is loaded again. An earlier attempt would most likely fail as
+     * well.
+     */
     private static final Duration TOO_LARGE_RETRY = Duration.ofMinutes(1);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);

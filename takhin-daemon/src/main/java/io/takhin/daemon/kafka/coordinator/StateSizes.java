@@ -117,7 +117,7 @@ public final class StateSizes {
         boolean ownerFits = limit.allowsOwner(growth.bytes, () -> bytes(growth.owner));
         if (!ownerFits || !limit.allows(growth.bytes, true)) {
             var sizes = partitionOf(growth.owner);
-            // Without the partition, the coordinator refuses the request.
+            // The partition is not loaded here, so the coordinator will refuse the request anyway.
             boolean allowed = sizes.isEmpty()
                     || (sizes.get().hasOwner(growth.owner)
                             && ((ownerFits && limit.allows(growth.bytes, false)) || growth.isUpdate.getAsBoolean()));

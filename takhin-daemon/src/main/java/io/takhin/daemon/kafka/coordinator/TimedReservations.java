@@ -29,7 +29,7 @@ final class TimedReservations {
         add(owner, before == null ? size : size - before.bytes);
     }
 
-    /** Reserves memory until it is released by the same amount, negative. */
+    /** Adds to the memory that is reserved for an owner. A negative amount releases it again. */
     void add(String owner, long more) {
         bytes.addAndGet(more);
         owners.merge(owner, more, (before, change) -> before + change == 0 ? null : before + change);

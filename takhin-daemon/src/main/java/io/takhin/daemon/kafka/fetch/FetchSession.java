@@ -67,7 +67,7 @@ final class FetchSession {
         return partitions.size();
     }
 
-    /** Adds a poll, which ends an earlier one: only one is counted in the memory of the session. */
+    /** Registers a poll and ends the previous one, because the memory of a session accounts for only one. */
     synchronized void polls(CompletableFuture<List<FetchedPartition>> next) {
         endPoll();
         poll = next;

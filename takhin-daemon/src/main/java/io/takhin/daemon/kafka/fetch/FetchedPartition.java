@@ -21,8 +21,9 @@ record FetchedPartition(FetchKey key, PartitionData data, boolean behind) {
     }
 
     /**
-     * The error that a consumer gets. Kafka's consumer ends with an exception on any error that a fetch does not have
-     * in Kafka. For temporary ones, such as that of a node that is stopping, it must look for another node instead.
+     * Converts an error to one that consumers expect. Kafka's consumer throws on any error that a Kafka broker would
+     * not return for a fetch. For temporary errors, such as that of a node that is stopping, it must look for another
+     * node instead.
      */
     private static Errors expected(Errors error) {
         return switch (error) {

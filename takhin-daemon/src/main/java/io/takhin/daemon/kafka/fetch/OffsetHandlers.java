@@ -133,7 +133,7 @@ public record OffsetHandlers(Partitions backend) {
      */
     public CompletableFuture<Reply> endOfEpoch(RequestContext context, OffsetsForLeaderEpochRequest request) {
         return Futures.each(request.data().topics(), this::topic).thenApply(all -> {
-            // One more, or Kafka's collection grows at the last element.
+            // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
             var results = new OffsetForLeaderTopicResultCollection(all.size() + 1);
             results.addAll(all);
             return Reply.of(

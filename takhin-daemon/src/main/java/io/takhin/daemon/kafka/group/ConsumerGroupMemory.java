@@ -12,7 +12,10 @@ final class ConsumerGroupMemory implements RecordMemory {
 
     private static final int OTHER_BYTES = 500;
 
-    /** A record has 4 bytes for an assigned partition, the state a number in a set and one in a map of epochs. */
+    /**
+     * An assigned partition takes 4 bytes in a record, but on the heap a boxed number in a set and another in a map of
+     * epochs.
+     */
     private static final int ASSIGNMENT_FACTOR = 20;
 
     /** Metadata and assignments of members are stored as they are, with objects around them. */

@@ -253,7 +253,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
             return new Client(session, managers.metrics() > METRICS_MAX ? OTHER_CLIENTS : id);
         }
 
-        /** What it may read within the window of its quota. */
+        /** The number of bytes that a client may read within the window of its quota. */
         int readBytesMax(QuotaManagers managers) {
             return (int) Math.min(Integer.MAX_VALUE, managers.fetches().maxValueInQuotaWindow(session, id));
         }

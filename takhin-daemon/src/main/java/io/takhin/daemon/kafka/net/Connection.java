@@ -66,7 +66,10 @@ final class Connection {
         this.waitingSinceNs = nowNs;
     }
 
-    /** Whether this client should be noted now: at its first request and each hour. */
+    /**
+     * Whether to record this client as one without a login now, which is done at its first request and then once an
+     * hour.
+     */
     boolean isDueForNote(long nowNs) {
         if (noted && nowNs - notedNs < NOTE_INTERVAL_NS) {
             return false;
@@ -202,7 +205,7 @@ final class Connection {
         return parked;
     }
 
-    /** Whether its next request has waited longer for memory. */
+    /** Whether its next request has waited for memory for a long time. */
     boolean isStarved(long nowNs, long allowedNs) {
         return parked != null && parked.isStarved(nowNs, allowedNs);
     }

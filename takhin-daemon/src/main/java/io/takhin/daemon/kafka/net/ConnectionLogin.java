@@ -15,7 +15,10 @@ final class ConnectionLogin {
 
     private final SaslUsers users;
 
-    /** The users when the connection was accepted. Null once the user is known, which may be later than its login. */
+    /**
+     * The users at the time when the connection was accepted. Null once the connection's user is known, which may be
+     * some time after the login.
+     */
     private @Nullable SecurityState accepted;
 
     private Map<String, ScramKeys> keys = Map.of();

@@ -154,7 +154,7 @@ final class IncomingFrame extends NetworkReceive {
         return reserved;
     }
 
-    /** Whether it is complete and has waited longer for memory to be parsed. */
+    /** Whether the frame is complete and has waited for a long time for the memory to parse it. */
     boolean isStarved(long nowNs, long allowedNs) {
         return starvedSinceNs != 0 && nowNs - starvedSinceNs > allowedNs;
     }

@@ -50,8 +50,8 @@ public final class KafkaListeners implements AutoCloseable {
     }
 
     /**
-     * The threads for requests that take long. A connection has one request at a time there. If the limit of
-     * connections was raised since, network threads take the rest.
+     * The threads for requests that take long. Each connection has at most one request there. If the queue is full,
+     * because the limit on connections was raised after the start, network threads handle such requests themselves.
      */
     private static ThreadPoolExecutor slowThreads(ListenerLimits limits, String name) {
         var executor = new ThreadPoolExecutor(

@@ -42,7 +42,10 @@ final class KeyCollisions {
     /** Collisions in shorter lists don't matter. */
     private static final int ELEMENTS_MIN = 200;
 
-    /** About 0.2 s. Tables of 100,000 usual names need a quarter of it. */
+    /**
+     * The most steps that a request may cause, which take about 0.2 s. A table of 100,000 ordinary names needs a
+     * quarter of them.
+     */
     private static final long STEPS_MAX = 100_000_000;
 
     /** Divides the length of a run of elements that are close to their own slots, because it soon has gaps. */

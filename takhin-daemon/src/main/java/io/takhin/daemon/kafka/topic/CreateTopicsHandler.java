@@ -68,7 +68,7 @@ public record CreateTopicsHandler(Metadata backend, TopicConfigs configs, Partit
                         .orElseGet(() -> create(topic, cluster, options)))
                 .toList();
         return Futures.all(results).thenApply(all -> {
-            // One more, or Kafka's collection grows at the last element.
+            // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
             var collection = new CreatableTopicResultCollection(all.size() + 1);
             collection.addAll(all);
             duplicates.forEach(name -> collection.add(refused(

@@ -39,8 +39,9 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassignments of partitions (KIP-455). Replicas move with their data group, so the reassignment of a partition moves
- * all others of that group to the same nodes. Of several for one group the first one counts.
+ * Handles reassignments of partitions (KIP-455). Replicas move with their data group, so reassigning one partition
+ * moves all partitions of that data group to the same nodes. If a request has several reassignments for one data group,
+ * the first one counts.
  */
 public record ReassignmentHandlers(Backend backend) {
 

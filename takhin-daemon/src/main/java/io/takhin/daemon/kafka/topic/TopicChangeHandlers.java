@@ -135,7 +135,7 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
                 .map(state -> delete(state, options, seen))
                 .toList();
         return Futures.all(results).thenApply(all -> {
-            // One more, or Kafka's collection grows at the last element.
+            // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
             var responses = new DeletableTopicResultCollection(all.size() + 1);
             responses.addAll(all);
             return Reply.of(new DeleteTopicsResponse(new DeleteTopicsResponseData().setResponses(responses)));
@@ -187,7 +187,7 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
         var options = ChangeTimeouts.options(false, request.data().timeoutMs());
         return Futures.each(request.data().topics(), topic -> topic(topic, options))
                 .thenApply(all -> {
-                    // One more, or Kafka's collection grows at the last element.
+                    // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
                     var results = new DeleteRecordsTopicResultCollection(all.size() + 1);
                     results.addAll(all);
                     return Reply.of(new DeleteRecordsResponse(new DeleteRecordsResponseData().setTopics(results)));
@@ -197,7 +197,7 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
     private CompletableFuture<DeleteRecordsTopicResult> topic(DeleteRecordsTopic topic, ChangeOptions options) {
         return Futures.each(topic.partitions(), partition -> partition(topic.name(), partition, options))
                 .thenApply(all -> {
-                    // One more, or Kafka's collection grows at the last element.
+                    // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
                     var results = new DeleteRecordsPartitionResultCollection(all.size() + 1);
                     results.addAll(all);
                     return new DeleteRecordsTopicResult().setName(topic.name()).setPartitions(results);

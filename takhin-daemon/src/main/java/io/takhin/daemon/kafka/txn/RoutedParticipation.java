@@ -20,10 +20,11 @@ import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 import org.apache.kafka.server.common.TransactionVersion;
 
 /**
- * Asks the coordinator of a transactional id about a partition, on whichever node it is.
+ * Verifies with the coordinator of a transactional id, on whichever node it is, that a partition belongs to the open
+ * transaction.
  *
  * @param local the coordinator on this node
- * @param nodes asks the coordinators on other nodes
+ * @param nodes sends requests to the coordinators on other nodes
  */
 public record RoutedParticipation(Partitions backend, TxnCoordinator local, NodeRequests nodes)
         implements TransactionGate.Participation {

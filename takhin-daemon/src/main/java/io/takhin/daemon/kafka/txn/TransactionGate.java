@@ -23,7 +23,7 @@ import org.apache.kafka.server.util.FutureUtils;
  * Otherwise a delayed batch could open a transaction that never ends, which would block read-committed consumers
  * forever.
  *
- * <p>The coordinator is asked once for each partition and transaction. Its answer is valid until a marker for the
+ * <p>The coordinator is consulted once for each partition and transaction. Its reply is valid until a marker for the
  * producer is written here or the partition's leader epoch changes. No marker may be written between the check and the
  * append, so both hold a lock for the producer and partition. Thread-safe.
  */
@@ -46,7 +46,7 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
         this.participation = participation;
     }
 
-    /** Asks the coordinator of a transactional id, on any node. */
+    /** Sends the verification request to the coordinator of a transactional id, on whichever node that is. */
     @FunctionalInterface
     public interface Participation {
         /**

@@ -14,7 +14,7 @@ final class TxnMemory implements RecordMemory {
     /** The value of a record without partitions. */
     private static final int EMPTY_VALUE_BYTES = 60;
 
-    /** A record has 4 bytes for a partition, the state an object in a set. */
+    /** A partition takes 4 bytes in a record, but an object in a set on the heap. */
     private static final int PARTITION_FACTOR = 25;
 
     /** What a new transactional id needs, at most. */
@@ -22,7 +22,7 @@ final class TxnMemory implements RecordMemory {
         return 4L * ID_BYTES + 2L * id.length();
     }
 
-    /** What partitions need that are added to a transaction, at most. */
+    /** An upper bound for the memory of partitions that are added to a transaction. */
     static long ofPartitions(Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .mapToLong(partition -> (long) PARTITION_FACTOR

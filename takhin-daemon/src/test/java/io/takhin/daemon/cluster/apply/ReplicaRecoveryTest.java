@@ -1,4 +1,5 @@
 package io.takhin.daemon.cluster.apply;
+import io.takhin.daemon.core.metadata.MetadataCommand.RaiseFeatureLevel;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,5 @@
 package io.takhin.daemon.kafka.txn;
+import io.takhin.daemon.kafka.txn.LocalMarkers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
