@@ -107,7 +107,7 @@ class MembershipIT {
     }
 
     @Test
-    void votesWithPromotedListenersWhenTwoOthersDie() throws Exception {
+    void votesWithPromotedLearnersWhenTwoOthersDie() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 5)) {
             // Given
             cluster.startVoters(1, 2, 3);
@@ -274,6 +274,8 @@ class MembershipIT {
                         "all",
                         "delivery.timeout.ms",
                         120_000,
+                        "linger.ms",
+                        20,
                         "metadata.max.age.ms",
                         1_000),
                 new StringSerializer(),

@@ -51,6 +51,8 @@ final class NumberedClients implements AutoCloseable {
     private void produce() {
         var settings = new HashMap<>(connection);
         settings.put("enable.idempotence", true);
+        // Fewer requests for the same records leave CPU time for the tests beside this one.
+        settings.put("linger.ms", 20);
         try (var producer = new KafkaProducer<>(settings, new IntegerSerializer(), new IntegerSerializer())) {
             while (!stopping) {
                 var _ = producer.send(new ProducerRecord<>(TOPIC, 0, null, sent.getAndIncrement()), (_, problem) -> {

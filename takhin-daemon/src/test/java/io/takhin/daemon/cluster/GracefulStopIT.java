@@ -1,5 +1,4 @@
 package io.takhin.daemon.cluster;
-import io.takhin.daemon.cluster.RaftBackend;
 
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;

@@ -1,5 +1,4 @@
 package io.takhin.daemon.cluster;
-import io.takhin.daemon.cluster.RaftBackend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

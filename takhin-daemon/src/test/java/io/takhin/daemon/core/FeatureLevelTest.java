@@ -1,5 +1,4 @@
 package io.takhin.daemon.core;
-import io.takhin.daemon.core.FeatureLevel;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -23,6 +23,12 @@ final class NumberedProducer implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 200;
     private static final long PAUSE_NANOS = 2_000_000;
 
+    /**
+     * A cluster's CPU time depends on the number of requests. With Kafka's 5 ms, a few producers would use a whole
+     * core.
+     */
+    private static final int LINGER_MS = 20;
+
     private final String name;
     private final String topic;
     private final int partitions;
@@ -127,6 +133,8 @@ final class NumberedProducer implements AutoCloseable {
                 110_000,
                 ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG,
                 500L,
+                ProducerConfig.LINGER_MS_CONFIG,
+                LINGER_MS,
                 ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
                 StringSerializer.class,
                 ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG,

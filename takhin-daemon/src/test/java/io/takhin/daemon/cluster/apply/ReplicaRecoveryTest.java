@@ -1,5 +1,4 @@
 package io.takhin.daemon.cluster.apply;
-import io.takhin.daemon.core.metadata.MetadataCommand.RaiseFeatureLevel;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

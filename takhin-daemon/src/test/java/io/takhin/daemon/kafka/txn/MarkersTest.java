@@ -1,5 +1,4 @@
 package io.takhin.daemon.kafka.txn;
-import io.takhin.daemon.kafka.txn.LocalMarkers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
