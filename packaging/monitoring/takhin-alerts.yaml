@@ -20,6 +20,15 @@ groups:
           summary: 'Node {{ $labels.instance }} runs and does not serve clients.'
           description: 'takhin health shows the reason.'
 
+      - alert: TakhinProbeFails
+        expr: 'takhin_probe_success{check!="ready"} == 0'
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Clients of {{ $labels.instance }} are not served: the check {{ $labels.check }} fails.'
+          description: 'takhin health shows the cause.'
+
       - alert: TakhinRaftGroupWithoutLeader
         expr: 'max by (job, group) (takhin_raft_has_leader) == 0'
         for: 1m

@@ -2,6 +2,7 @@ package io.takhin.cli.cluster;
 
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Text;
+import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.NodeInfo;
 import io.takhin.common.admin.stream.WatchUpdate;
 import io.takhin.common.admin.stream.WatchUpdate.TopicReadiness;
@@ -28,6 +29,16 @@ sealed interface Condition {
     /** Whether it needs a leader with a confirmed majority. */
     default boolean provenLeader() {
         return false;
+    }
+
+    /**
+     * The reasons of the health that these conditions wait for. The listeners of the nodes differ throughout a rolling
+     * change of them, whose steps have to wait for the replicas.
+     */
+    private static List<Health.Reason> problems(WatchUpdate state) {
+        return state.health().reasons().stream()
+                .filter(reason -> !reason.code().equals("listener-mismatch"))
+                .toList();
     }
 
     /** The answering node is ready. */
@@ -95,14 +106,14 @@ sealed interface Condition {
     record InSync() implements Condition {
         @Override
         public boolean holds(WatchUpdate state) {
-            return state.health().healthy()
+            return problems(state).isEmpty()
                     && state.topics().stream()
                             .allMatch(topic -> topic.underReplicated() == 0 && topic.leaderless() == 0);
         }
 
         @Override
         public String observed(WatchUpdate state) {
-            var reasons = state.health().reasons();
+            var reasons = problems(state);
             return reasons.isEmpty()
                     ? "all replicas are in sync"
                     : reasons.getFirst().message();
@@ -144,7 +155,7 @@ sealed interface Condition {
         @Override
         public boolean holds(WatchUpdate state) {
             return state.cluster().nodes().stream().anyMatch(node -> node.id().equals(nodeId) && node.alive())
-                    && state.health().reasons().isEmpty();
+                    && problems(state).isEmpty();
         }
 
         @Override
@@ -153,7 +164,7 @@ sealed interface Condition {
                     .filter(node -> node.id().equals(nodeId))
                     .findFirst()
                     .map(node -> "node " + nodeId + " is " + (node.alive() ? "alive" : "unreachable")
-                            + state.health().reasons().stream()
+                            + problems(state).stream()
                                     .findFirst()
                                     .map(reason -> "; " + reason.message())
                                     .orElse(""))

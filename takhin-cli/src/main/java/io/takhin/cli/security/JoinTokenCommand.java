@@ -31,9 +31,10 @@ public record JoinTokenCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("security join-token", "create a token for a new node to join")
-                .details("The token admits one node, once, within an hour. On the new machine run:"
-                        + " takhin serve --id ID --raft HOST:PORT --join-file FILE. The cluster then adds the node by"
-                        + " itself.")
+                .details("The token admits one node, once, within an hour. On the new machine run: takhin serve --id ID"
+                        + " --raft HOST:PORT --kafka HOST:PORT --join-file FILE, with the members' settings in"
+                        + " section kafka. The cluster then adds the node by itself, or refuses it if its"
+                        + " listeners differ.")
                 .arguments(ID)
                 .options(DryRun.OPTION)
                 .exits(ExitCode.REFUSED, ExitCode.NO_LEADER)

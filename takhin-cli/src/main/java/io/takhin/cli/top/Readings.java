@@ -262,7 +262,8 @@ final class Readings {
             List.of(),
             List.of(),
             0,
-            null);
+            null,
+            List.of());
 
     private record Span(NodeMetrics then, NodeMetrics now, long ms) {
         double rate(long before, long after) {

@@ -194,6 +194,7 @@ public final class FakeCluster implements Clients {
                         1_500_000,
                         900,
                         2,
-                        id.equals("2") ? "s3://backups/shop: access denied" : null));
+                        id.equals("2") ? "s3://backups/shop: access denied" : null),
+                List.of());
     }
 }

@@ -44,7 +44,13 @@ public record RaftConfig(
 
         @Setting(value = "100MiB", min = "0B")
         @Doc("Maximum bandwidth at which this node copies records from others, in bytes per second; 0B for no limit.")
-        DataSize copyBytesPerSecond) {
+        DataSize copyBytesPerSecond,
+
+        @Setting(value = "600ms", min = "600ms", max = "30s")
+        @Doc("How long a follower waits for its leader before it starts an election; the actual time is random, up to"
+                + " twice this. Raise it on all nodes if overloaded machines cause elections. A failed leader is then"
+                + " replaced that much later.")
+        Duration electionTimeout) {
 
     /** Copies the list. */
     public RaftConfig {

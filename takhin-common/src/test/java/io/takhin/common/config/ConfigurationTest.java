@@ -152,9 +152,9 @@ class ConfigurationTest {
                         new AdminConfig(new HostPort("::1", 7071), List.of("a", "b"), "/s", "c", "k", 9, 8)),
                 new Case(
                         "probes",
-                        new ProbesConfig("", 32, false),
+                        new ProbesConfig("", 32, false, true),
                         "{listen: '127.0.0.1:7080', maxConnections: 4}",
-                        new ProbesConfig("127.0.0.1:7080", 4, false)),
+                        new ProbesConfig("127.0.0.1:7080", 4, false, true)),
                 new Case(
                         "raft",
                         new RaftConfig(
@@ -165,7 +165,8 @@ class ConfigurationTest {
                                 0,
                                 "",
                                 Duration.ofMinutes(15),
-                                DataSize.parse("100MiB")),
+                                DataSize.parse("100MiB"),
+                                Duration.ofMillis(600)),
                         "{enabled: true, listen: 'r:1', advertised: 'a:1', initialVoters: ['1@a:7000', '2@b:7000'],"
                                 + " dataGroups: 6}",
                         new RaftConfig(
@@ -176,7 +177,8 @@ class ConfigurationTest {
                                 6,
                                 "",
                                 Duration.ofMinutes(15),
-                                DataSize.parse("100MiB"))),
+                                DataSize.parse("100MiB"),
+                                Duration.ofMillis(600))),
                 new Case(
                         "security",
                         new SecurityConfig("", "", false, "", "", "", Duration.ofDays(90)),

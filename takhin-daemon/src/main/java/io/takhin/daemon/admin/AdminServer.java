@@ -40,7 +40,8 @@ public final class AdminServer implements AutoCloseable {
                 options.version(),
                 options.consensus(),
                 options.kafkaProtocol(),
-                reports::faults);
+                reports::faults,
+                reports::probed);
         var dispatcher = new AtomicReference<Dispatcher>();
         var server = HttpServer.start(
                 options.address(), options.socket(), security.tls(), "admin", options.limits(), connections -> {

@@ -14,18 +14,23 @@ import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.log.PartitionStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The state and the health of the cluster as this node knows them. Methods never block.
+ * The state and the health of the cluster as this node knows them. Only {@link #confirm} blocks.
  *
  * @param kafkaProtocol the security protocol of this node's Kafka listener
  * @param nodeFaults problems of this node that the backend doesn't report, such as those of its disk
+ * @param probed completes when they include the first results of the client probe
  */
 public record ClusterReports(
         ClusterState state,
@@ -33,7 +38,8 @@ public record ClusterReports(
         String version,
         boolean consensus,
         String kafkaProtocol,
-        Supplier<List<Health.Reason>> nodeFaults) {
+        Supplier<List<Health.Reason>> nodeFaults,
+        Supplier<CompletableFuture<Void>> probed) {
 
     private static final String QUORUM_LOST =
             "most voters are unreachable; start them, or if their data is lost see: takhin recover inspect --help";
@@ -94,13 +100,34 @@ public record ClusterReports(
         return isQuorumLost() ? problem + ": " + QUORUM_LOST : problem;
     }
 
+    /** The voters of a new cluster have not met yet, and have no data that could be lost. */
+    private boolean isFirstStart() {
+        var groups = state.raftGroups();
+        return !groups.isEmpty() && groups.stream().allMatch(group -> group.commitIndex() + group.pending() <= 0);
+    }
+
     private boolean isQuorumLost() {
+        // A leader proves a majority, also before this node has heard from the other voters itself.
+        if (state.cluster().controllerId().isPresent() || isFirstStart()) {
+            return false;
+        }
         var voters =
                 state.cluster().nodes().stream().filter(ClusterView.Node::voter).toList();
         long alive = voters.stream().filter(ClusterView.Node::alive).count();
         return !voters.isEmpty() && alive < voters.size() / 2 + 1;
     }
 
+    /**
+     * Waits until {@link #health} is based on new answers of the other nodes, and on a run of the client probe. That
+     * takes a round trip, or up to {@code timeout} if a node hangs.
+     */
+    public void confirm(Duration timeout) {
+        CompletableFuture.allOf(state.confirmMembers(), probed.get())
+                .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    /** The health according to what this node knows now. */
     public Health health() {
         var view = state.cluster();
         var reasons = new ArrayList<>(nodeFaults.get());
@@ -115,6 +142,8 @@ public record ClusterReports(
             }
         }
         view.problems().forEach(problem -> reasons.add(new Health.Reason(problem.code(), problem.text())));
+        ListenerMismatch.among(view.nodes())
+                .ifPresent(text -> reasons.add(new Health.Reason(ListenerMismatch.CODE, text)));
         var tally = new Tally();
         if (view.ready()) {
             state.metadata().topicsByName().forEach(tally::add);
@@ -131,7 +160,7 @@ public record ClusterReports(
                 Math.max(0, Math.min(alive - quorum, tally.tolerance)),
                 voters,
                 alive,
-                reasons,
+                HealthReasons.bounded(reasons),
                 state.metadata().featureLevel(),
                 view.nodes().stream()
                         .map(node -> new NodeRelease(Integer.toString(node.id()), node.version(), node.featureLevel()))
@@ -214,8 +243,7 @@ public record ClusterReports(
 
     /** Partitions for a message, by topic: {@code 3 partitions, events-2 orders-0,4}. */
     private static final class Names {
-        /** Limits the size of a message. */
-        private static final int CHARS_MAX = 4000;
+        private static final int NAMED_MAX = 10;
 
         private final StringBuilder text = new StringBuilder();
         private String topic = "";
@@ -224,7 +252,7 @@ public record ClusterReports(
 
         void add(TopicState next, int number) {
             count++;
-            if (text.length() < CHARS_MAX) {
+            if (named < NAMED_MAX) {
                 text.append(next.name().equals(topic) ? "," : " " + next.name() + "-")
                         .append(number);
                 topic = next.name();

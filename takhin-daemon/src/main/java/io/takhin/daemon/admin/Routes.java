@@ -61,7 +61,10 @@ final class Routes {
         add(
                 AdminMethods.HEALTH,
                 (permits, _) -> permits.requireUser(),
-                (request, call) -> cluster.health(),
+                (request, call) -> {
+                    cluster.confirm(call.left().dividedBy(2));
+                    return cluster.health();
+                },
                 visible::of);
         add(AdminMethods.HEALTH_ACKNOWLEDGE, cluster(ALTER), (request, call) -> reports.acknowledge(request));
         add(AdminMethods.METRICS, cluster(DESCRIBE), (request, call) -> reports.metrics(request), VisibleParts::of);

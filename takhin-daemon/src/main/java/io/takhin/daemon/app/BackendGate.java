@@ -116,6 +116,12 @@ final class BackendGate implements ClusterState, Supplier<Backend> {
     }
 
     @Override
+    public CompletableFuture<Void> confirmMembers() {
+        var backend = opened;
+        return backend == null ? CompletableFuture.completedFuture(null) : backend.confirmMembers();
+    }
+
+    @Override
     public Subscription onCluster(Runnable listener) {
         clusterListeners.add(listener);
         return () -> clusterListeners.remove(listener);

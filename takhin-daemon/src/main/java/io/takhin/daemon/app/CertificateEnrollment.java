@@ -14,6 +14,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
@@ -28,13 +29,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Obtains a node's first certificate: with the key of a new cluster, or with a join token. */
-record CertificateEnrollment(Configuration configuration, NodeCertificates certificates) {
+record CertificateEnrollment(
+        Configuration configuration, NodeCertificates certificates, Supplier<ClusterView.Node> self) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateEnrollment.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -111,8 +115,11 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
      * Requests that a member adds this node as a voter, and returns the node's certificate. The token's secret is sent
      * only to servers whose CA has the hash in the token.
      */
-    private static String requestJoin(JoinTicket ticket, String raft, PublicKey key) {
-        var request = new NodeJoin.Request(ticket.id(), ticket.secret(), ticket.nodeId(), raft, key.getEncoded());
+    private String requestJoin(JoinTicket ticket, String raft, PublicKey key) {
+        var node = self.get();
+        var listeners = new NodeJoin.Listeners(node.kafka(), node.listeners(), node.security());
+        var request =
+                new NodeJoin.Request(ticket.id(), ticket.secret(), ticket.nodeId(), raft, key.getEncoded(), listeners);
         var problems = new StringBuilder();
         for (var address : ticket.members()) {
             var endpoint = Endpoint.parse(address);
@@ -121,8 +128,7 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
                 if (shown.isPresent() && shown.get().hash().equals(ticket.authorityHash())) {
                     var login = new Login(null, ServerTrust.of(shown.get().pem()));
                     try (var client = new HttpAdminClient(List.of(endpoint), login)) {
-                        return client.call(SecurityMethods.JOIN, request, TIMEOUT)
-                                .certificates();
+                        return join(client, request).certificates();
                     }
                 }
                 problems.append("; ").append(address).append(" presents another certificate authority");
@@ -141,11 +147,28 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
                 .withHint("the admin addresses of members must be reachable from this node");
     }
 
+    private static NodeJoin.Reply join(HttpAdminClient client, NodeJoin.Request request) {
+        try {
+            return client.call(SecurityMethods.JOIN, request, TIMEOUT);
+        } catch (TakhinException e) {
+            if (e.error().code() != ErrorCode.USAGE) {
+                throw e;
+            }
+            // A member that supports only feature level 5 refuses a request with listeners.
+            var older = new NodeJoin.Request(
+                    request.token(), request.secret(), request.nodeId(), request.address(), request.publicKey(), null);
+            return client.call(SecurityMethods.JOIN, older, TIMEOUT);
+        }
+    }
+
     /**
      * Requests that the initial voters add this node, which has the cluster's key, and retries until {@code ended}.
      * They do nothing if it is still a member: it has then lost its data, and must be removed first.
+     *
+     * @param refused receives the message of a member that refuses the node
      */
-    void joinWithKey(ClusterKey key, Collection<String> voters, String raft, CountDownLatch ended) {
+    void joinWithKey(
+            ClusterKey key, Collection<String> voters, String raft, CountDownLatch ended, Consumer<String> refused) {
         int id = configuration.node().id();
         var issuer = new ClusterCa(certificates);
         var members = voters.stream().filter(voter -> !voter.equals(raft)).toList();
@@ -156,7 +179,12 @@ record CertificateEnrollment(Configuration configuration, NodeCertificates certi
                 try {
                     requestJoin(ticket, raft, ClusterCa.newKeys().getPublic());
                 } catch (TakhinException e) {
-                    LOG.atDebug().setCause(e).log("No member adds this node yet");
+                    if (e.error().code() == ErrorCode.REFUSED) {
+                        LOG.atError().addKeyValue("reason", e.error().message()).log("The cluster refuses this node");
+                        refused.accept(e.error().message());
+                    } else {
+                        LOG.atDebug().setCause(e).log("No member adds this node yet");
+                    }
                 }
             } while (!ended.await(ASK_AGAIN.toSeconds(), TimeUnit.SECONDS));
         } catch (InterruptedException e) {

@@ -20,9 +20,11 @@ import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.verify.DecompressedSize;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ final class Daemon implements AutoCloseable {
     private final LocalNodeReports reports;
     private final NodeBackup backup;
     private final NodeChecks checks;
+    private final ProbeRunner probe;
     private final @Nullable ProbeServer probes;
     private final AdminServer admin;
 
@@ -71,6 +74,7 @@ final class Daemon implements AutoCloseable {
                 directory.path(), configuration.storage().freeSpaceReserve().bytes());
         this.adminAddress = configuration.admin().listen();
         this.backend = new BackendGate(this::self);
+        this.probe = new ProbeRunner(backend::cluster, System::nanoTime);
         this.start = new StartPhase(faults, closed::get);
         faults.watchState(memory::warnings);
         faults.watch("replica-offline", () -> {
@@ -88,6 +92,7 @@ final class Daemon implements AutoCloseable {
                 configuration,
                 version,
                 faults,
+                probe,
                 log,
                 backend,
                 records,
@@ -101,7 +106,8 @@ final class Daemon implements AutoCloseable {
                         kafka::groupAdmin,
                         faults::repairedReplicas,
                         backup::metrics,
-                        faults::limits));
+                        faults::limits,
+                        probe::results));
         this.checks = new NodeChecks(
                 backend,
                 faults,
@@ -227,9 +233,13 @@ final class Daemon implements AutoCloseable {
             }
             security.current(opened.metadata(), kafka.listeners()::closeInvalidLogins);
             new ClusterConfigs(configuration, rules, kafka).follow(opened);
-            kafka.start(opened, records, rules, directory.path().resolve("logs"));
+            var logs = directory.path().resolve("logs");
+            var probed = new ArrayList<>(kafka.start(opened, records, rules, logs));
+            probed.addAll(new StorageChecks(opened, logs).all());
+            probe.use(probed);
             admin.servePeers();
             backend.serving();
+            probe.start();
             reports.start();
             backup.start(opened, rules);
             if (withConsensus) {
@@ -278,13 +288,14 @@ final class Daemon implements AutoCloseable {
                 version,
                 FeatureLevel.NEWEST,
                 kafka.furtherAdvertised(),
-                configuration.node().rack());
+                configuration.node().rack(),
+                kafka.security());
     }
 
     private NodeCondition condition() {
         return new NodeCondition(
                 backend.isServing() && !closed.get(),
-                faults.reasons().stream()
+                Stream.concat(reports.faults().stream(), probe.notReady().stream())
                         .map(reason -> new NodeCondition.Problem(reason.code(), reason.message()))
                         .toList());
     }
@@ -326,6 +337,7 @@ final class Daemon implements AutoCloseable {
         try {
             admin.stopAccepting();
             start.awaitEnd();
+            probe.close();
             reports.close();
             backend.handOver();
             backup.close();

@@ -18,7 +18,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /** The TLS and SASL settings of the Kafka listener, with the configured files. */
@@ -86,6 +88,36 @@ final class KafkaSecurity {
                             + " and the other files: " + e.getMessage(),
                     e);
         }
+    }
+
+    /**
+     * What clients need to connect to each listener, by its name. Nodes compare these texts, so another wording would
+     * be a mismatch during an upgrade.
+     */
+    static Map<String, String> summaries(KafkaConfig kafka) {
+        return kafka.allListeners().entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, listener -> summary(listener.getValue())));
+    }
+
+    private static String summary(ListenerConfig listener) {
+        var details = new ArrayList<String>();
+        if (listener.protocol().usesSasl()) {
+            details.addAll(new TreeSet<>(listener.saslMechanisms()));
+        }
+        if (!listener.saslUsersFile().isEmpty()) {
+            details.add("a file of users");
+        }
+        if (listener.protocol().withTls()) {
+            details.add(
+                    usesClusterCertificate(listener)
+                            ? "a certificate of the cluster's CA"
+                            : "a certificate from a file");
+        }
+        if (listener.tlsClientAuth() != KafkaConfig.ClientAuth.NONE) {
+            details.add("client certificates " + listener.tlsClientAuth().name().toLowerCase(Locale.ROOT));
+        }
+        var protocol = listener.protocol().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return details.isEmpty() ? protocol : protocol + " [" + String.join(", ", details) + "]";
     }
 
     /** Whether the listener uses the certificate that the cluster's authority issued to this node. */

@@ -20,18 +20,25 @@ import io.takhin.daemon.kafka.net.KafkaListeners;
 import io.takhin.daemon.kafka.net.ListenerLimits;
 import io.takhin.daemon.kafka.net.ListenerSettings;
 import io.takhin.daemon.kafka.peer.NodeRequests;
+import io.takhin.daemon.kafka.probe.CoordinatorCheck;
+import io.takhin.daemon.kafka.probe.ListenerCheck;
+import io.takhin.daemon.kafka.probe.TransactionCheck;
 import io.takhin.daemon.kafka.produce.ProducerIds;
 import io.takhin.daemon.kafka.txn.OpenTransactions;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.log.ClientAppends;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,6 +56,7 @@ final class KafkaServer implements AutoCloseable {
     private final KafkaListeners listeners;
     private final ListenerCertificates certificates;
     private final Map<String, String> further;
+    private final Map<String, String> security;
     private @Nullable KafkaHandlers handlers;
     private volatile @Nullable Coordinators coordinators;
 
@@ -58,6 +66,7 @@ final class KafkaServer implements AutoCloseable {
         this.memory = memory;
         this.listeners = listeners;
         this.further = further(configuration.kafka(), listeners);
+        this.security = KafkaSecurity.summaries(configuration.kafka());
         this.certificates = new ListenerCertificates(configuration.kafka(), node, listeners);
     }
 
@@ -182,6 +191,11 @@ final class KafkaServer implements AutoCloseable {
                                 .toString()));
     }
 
+    /** See {@link ClusterView.Node#security}. */
+    Map<String, String> security() {
+        return security;
+    }
+
     /** The listeners, which have the clients' connections and quotas. */
     KafkaListeners listeners() {
         return listeners;
@@ -190,9 +204,10 @@ final class KafkaServer implements AutoCloseable {
     /**
      * Starts to serve clients.
      *
+     * @return the checks of the client probe for the listeners and coordinators
      * @throws TakhinException with USAGE if the listener needs a certificate and the cluster issues none
      */
-    void start(Backend backend, RecordBatches records, TopicConfigRules rules, Path logs) {
+    List<ProbeCheck> start(Backend backend, RecordBatches records, TopicConfigRules rules, Path logs) {
         var kafka = configuration.kafka();
         certificates.requireAuthority(backend);
         var settings = new KafkaSettings(
@@ -239,6 +254,32 @@ final class KafkaServer implements AutoCloseable {
         // Permissions apply only to clients, not to requests between nodes.
         listeners.start(new ApiRegistry(new GuardedApis(node.access(), node.audit(), backend::metadata).guard(all)));
         certificates.start();
+        return checks(backend, nodes, both);
+    }
+
+    private List<ProbeCheck> checks(Backend backend, NodeRequests nodes, Coordinators both) {
+        var checks = new ArrayList<ProbeCheck>();
+        configuration.kafka().allListeners().forEach((name, listener) -> {
+            int port = listeners.port(name);
+            var check = new ListenerCheck(
+                    name,
+                    listener,
+                    KafkaAddresses.advertised(listener, port),
+                    port,
+                    configuration.probes().advertised(),
+                    () -> listeners.probeRequests(name),
+                    backend);
+            checks.add(new ProbeCheck("listener-" + name, check));
+        });
+        var transactions = both.transactions().topic();
+        checks.add(new ProbeCheck(
+                "coordinators",
+                new CoordinatorCheck(backend, nodes, both.groups().topic(), transactions)));
+        checks.add(new ProbeCheck(
+                "transactions",
+                TransactionCheck.CODE,
+                new TransactionCheck(backend, nodes, transactions, this::transactions, InstantSource.system())));
+        return checks;
     }
 
     /** Stops reading, answers pending requests for a few seconds, and closes all connections. Idempotent. */

@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Reports about this node. */
 final class LocalNodeReports implements NodeReports, AutoCloseable {
@@ -26,6 +28,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     private final Configuration configuration;
     private final String version;
     private final NodeFaults faults;
+    private final ProbeRunner probe;
     private final RecentLog log;
     private final ClusterState state;
     private final MetricsReader metrics;
@@ -34,6 +37,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
             Configuration configuration,
             String version,
             NodeFaults faults,
+            ProbeRunner probe,
             RecentLog log,
             BackendGate backend,
             MeteredRecords records,
@@ -41,6 +45,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
         this.configuration = configuration;
         this.version = version;
         this.faults = faults;
+        this.probe = probe;
         this.log = log;
         this.state = backend;
         var node = new MetricsReader.Node(
@@ -68,7 +73,13 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
 
     @Override
     public List<Health.Reason> faults() {
-        return faults.reasons();
+        return Stream.concat(faults.reasons().stream(), probe.reasons().stream())
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Void> probed() {
+        return probe.firstRound();
     }
 
     @Override

@@ -138,7 +138,7 @@ final class RaftBootstrap implements AutoCloseable {
 
     /** Obtains the node's first certificate, if configured. Must be called before all other methods. */
     void enrol(Path data) throws IOException {
-        key = new CertificateEnrollment(configuration, certificates).prepare(data, settings.waitsAt());
+        key = new CertificateEnrollment(configuration, certificates, self).prepare(data, settings.waitsAt());
     }
 
     /** The key of a new cluster; null for others. */
@@ -159,7 +159,7 @@ final class RaftBootstrap implements AutoCloseable {
         return switch (verdict) {
             case GRANTED -> true;
             case CLOSED -> false;
-            case REFUSED -> awaitJoin(options, closed);
+            case REFUSED -> awaitJoin(options, closed, waitsFor);
         };
     }
 
@@ -167,10 +167,11 @@ final class RaftBootstrap implements AutoCloseable {
      * Waits until a member adds this node. If the node has the cluster's key, it requests that itself; otherwise an
      * operator must.
      */
-    private boolean awaitJoin(RaftOptions options, CompletableFuture<?> closed) throws IOException {
+    private boolean awaitJoin(RaftOptions options, CompletableFuture<?> closed, Consumer<String> waitsFor)
+            throws IOException {
         var ended = new CountDownLatch(1);
         if (key != null) {
-            requestJoin(key, options.raft(), ended);
+            requestJoin(key, options.raft(), ended, waitsFor);
         }
         try {
             return JoinListener.await(options, port(options), this::joiningStatus, closed);
@@ -179,11 +180,11 @@ final class RaftBootstrap implements AutoCloseable {
         }
     }
 
-    private void requestJoin(ClusterKey shared, String raft, CountDownLatch ended) {
-        var enrollment = new CertificateEnrollment(configuration, certificates);
+    private void requestJoin(ClusterKey shared, String raft, CountDownLatch ended, Consumer<String> refused) {
+        var enrollment = new CertificateEnrollment(configuration, certificates, self);
         Thread.ofVirtual()
                 .name("takhin-join")
-                .start(() -> enrollment.joinWithKey(shared, settings.voters().values(), raft, ended));
+                .start(() -> enrollment.joinWithKey(shared, settings.voters().values(), raft, ended, refused));
     }
 
     private NodeStatus joiningStatus() {

@@ -114,8 +114,8 @@ record RaftNodeConfig(Configuration configuration) {
         var usual = RaftOptions.Tuning.DEFAULT;
         var storage = configuration.storage();
         return new RaftOptions.Tuning(
-                usual.electionMin(),
-                usual.electionMax(),
+                configuration.raft().electionTimeout(),
+                configuration.raft().electionTimeout().multipliedBy(2),
                 usual.snapshotInterval(),
                 usual.snapshotBytes(),
                 atLeastASecond(storage.retentionCheckInterval()),

@@ -67,7 +67,8 @@ record ClusterStatus(
                     here.version(),
                     here.featureLevel(),
                     here.listeners(),
-                    here.rack());
+                    here.rack(),
+                    here.security());
         }
         var reported = monitor.status(id);
         return new ClusterView.Node(
@@ -80,7 +81,8 @@ record ClusterStatus(
                 reported.map(NodeStatus::version).orElse(""),
                 reported.map(known -> known.featureLevels().newest()).orElse(0),
                 reported.map(NodeStatus::listeners).orElse(Map.of()),
-                reported.map(NodeStatus::rack).orElse(""));
+                reported.map(NodeStatus::rack).orElse(""),
+                reported.map(NodeStatus::listenerSecurity).orElse(Map.of()));
     }
 
     /** Problems of other nodes, and connection problems between nodes. */
@@ -88,6 +90,11 @@ record ClusterStatus(
         var problems = new ArrayList<NodeCondition.Problem>();
         registry.problems().forEach(text -> problems.add(new NodeCondition.Problem("node-refused", text)));
         for (var member : monitor.statuses()) {
+            if (!member.condition().serving() && isMember(member.nodeId())) {
+                problems.add(new NodeCondition.Problem(
+                        "node-not-serving",
+                        "node " + member.nodeId() + " is starting or stopping, and serves no clients"));
+            }
             for (var problem : member.condition().problems()) {
                 problems.add(
                         new NodeCondition.Problem(problem.code(), "node " + member.nodeId() + ": " + problem.text()));
@@ -99,6 +106,10 @@ record ClusterStatus(
                 .forEach(placement ->
                         lostMajority(placement).or(() -> shortage(placement)).ifPresent(problems::add));
         return problems;
+    }
+
+    private boolean isMember(int nodeId) {
+        return groups.metadata().members().stream().anyMatch(member -> member.id() == nodeId);
     }
 
     /** The problem that the cluster has fewer nodes than the replication factor of some topics. */

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.raft.group.RaftReplica;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -19,21 +20,23 @@ final class IsolationDetector {
      */
     private static final long AFTER_LEADING_MS = 200;
 
-    /** Longer than an election. */
-    private static final long AFTER_FOLLOWING_MS = 2500;
+    /** The least time after which a follower counts as isolated; longer than an election with the default timeout. */
+    private static final long AFTER_FOLLOWING_MS_MIN = 2500;
 
     private final RaftGroups groups;
+    private final long afterFollowingMs;
 
     /** The groups that this node led when they last had a leader. Guarded by {@code this}. */
     private final Set<UUID> led = new HashSet<>();
 
-    IsolationDetector(RaftGroups groups) {
+    IsolationDetector(RaftGroups groups, Duration electionMax) {
+        this.afterFollowingMs = Math.max(AFTER_FOLLOWING_MS_MIN, 2 * electionMax.toMillis());
         this.groups = groups;
     }
 
     synchronized boolean isIsolated() {
         groups.all().forEach(this::noteLeader);
-        return groups.metadata().leaderlessMs() > AFTER_FOLLOWING_MS
+        return groups.metadata().leaderlessMs() > afterFollowingMs
                 || (groups.all().allMatch(group -> group.leaderlessMs() > 0)
                         && groups.all()
                                 .anyMatch(

@@ -4,6 +4,8 @@ import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
@@ -32,6 +34,8 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.Reassignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.port.Backend;
@@ -64,6 +68,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The backend of a cluster. Every change is an entry in the log of a Raft group, and every node applies the committed
@@ -148,7 +153,7 @@ public final class RaftBackend implements Backend {
                 catchUp,
                 registry,
                 member::isForming);
-        this.isolation = new IsolationDetector(groups);
+        this.isolation = new IsolationDetector(groups, options.tuning().electionMax());
         var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, member.locations());
         member.placed(hosting::placed);
         this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, () -> {
@@ -327,6 +332,24 @@ public final class RaftBackend implements Backend {
     @Override
     public Subscription onCluster(Runnable listener) {
         return groups.signals().onCluster(listener);
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmMembers() {
+        return closed.get()
+                ? CompletableFuture.completedFuture(null)
+                : member.monitor().confirm();
+    }
+
+    @Override
+    public Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
+        // Retention of no partitions has no effect, and nodes of every supported feature level apply it.
+        var nothing = new DataCommand.Retain(List.of());
+        return groups.data().stream()
+                .filter(group -> group.leads() && groups.serves(group) && !group.isGivenUp())
+                .collect(Collectors.toMap(
+                        DataGroupMember::name,
+                        group -> open(() -> group.client().command(DataGroup.toBytes(nothing), timeout))));
     }
 
     @Override

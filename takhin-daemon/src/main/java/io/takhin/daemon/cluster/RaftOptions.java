@@ -80,7 +80,7 @@ public record RaftOptions(
     /**
      * Timeouts, and retention of the Raft log.
      *
-     * @param electionMin minimum election timeout; the heartbeat interval is half of it
+     * @param electionMin minimum election timeout
      * @param snapshotBytes applied bytes after which a snapshot is written earlier
      * @param retentionInterval how often leaders look for expired records and producers
      * @param producerExpiry how long a producer without batches is remembered
@@ -101,6 +101,11 @@ public record RaftOptions(
             long entriesKept,
             Duration replaceAfter,
             long copiedBytesPerSecond) {
+
+        /** How long a node may be silent before it counts as unreachable: 3 s, or more with slower elections. */
+        public Duration silenceMax() {
+            return Duration.ofMillis(Math.max(3000, 2 * electionMax.toMillis()));
+        }
 
         /** For servers: a failed leader is replaced within 2 s, and a pause of half a second starts no election. */
         public static final Tuning DEFAULT = new Tuning(

@@ -22,6 +22,13 @@ import java.util.Locale;
 enum Metric {
     INFO(NODE, GAUGE, "takhin_info", "The node and its version, as labels; always 1.", "node", "version"),
     READY(NODE, GAUGE, "takhin_ready", "1 if the node is ready to serve clients, else 0."),
+    PROBE_SUCCESS(
+            NODE,
+            GAUGE,
+            "takhin_probe_success",
+            "1 if a check of the node's client probe passes, else 0: ready, listener-NAME, coordinators, transactions,"
+                    + " disk, write, read or matching-listeners.",
+            "check"),
     UPTIME(NODE, GAUGE, "takhin_uptime_seconds", "Uptime of the process."),
     CERTIFICATE_EXPIRY(
             NODE,

@@ -16,11 +16,14 @@ import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterState;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.log.PartitionLeader;
 import io.takhin.daemon.port.security.AuditTrail;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +67,7 @@ public final class MetricsReader implements AutoCloseable {
      * @param repairedReplicas number of damaged replicas that were repaired since the start
      * @param backup what the node stores in the continuous backup, if there is one
      * @param limits the limits of this process and their usage
+     * @param checks the results of the client probe
      */
     public record Sources(
             MemoryBudget memory,
@@ -75,7 +79,8 @@ public final class MetricsReader implements AutoCloseable {
             Supplier<ConsumerGroupAdmin> groups,
             LongSupplier repairedReplicas,
             Supplier<Optional<BackupMetrics>> backup,
-            Supplier<ProcessLimits> limits) {}
+            Supplier<ProcessLimits> limits,
+            Supplier<List<NodeMetrics.Check>> checks) {}
 
     /**
      * Creates a reader for this node.
@@ -162,7 +167,17 @@ public final class MetricsReader implements AutoCloseable {
                 OfflineView.of(state.offlineReplicas(), image),
                 sources.certificates.get(),
                 sources.repairedReplicas.getAsLong(),
-                sources.backup.get().orElse(null));
+                sources.backup.get().orElse(null),
+                checks(view));
+    }
+
+    private List<NodeMetrics.Check> checks(ClusterView view) {
+        var checks = new ArrayList<>(sources.checks.get());
+        if (!checks.isEmpty()) {
+            checks.add(new NodeMetrics.Check(
+                    "matching-listeners", ListenerMismatch.among(view.nodes()).isEmpty()));
+        }
+        return checks;
     }
 
     /** The topics with the most traffic. The state of their partitions is not needed to find them. */

@@ -47,6 +47,7 @@ public final class PrometheusText {
     private void node(NodeMetrics metrics) {
         text.add(Metric.INFO, 1, metrics.nodeId(), metrics.version());
         text.add(Metric.READY, metrics.ready() ? 1 : 0);
+        each(Metric.PROBE_SUCCESS, metrics.checks(), NodeMetrics.Check::name, check -> check.passed() ? 1 : 0);
         text.add(Metric.UPTIME, metrics.uptimeMs() / MS_PER_SECOND);
         each(
                 Metric.CERTIFICATE_EXPIRY,

@@ -1,6 +1,10 @@
 package io.takhin.daemon.port;
 
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.replica.CommandReply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The interface through which all protocol handlers read and write, in parts: a handler takes the part that it needs.
@@ -22,6 +26,14 @@ public interface Backend extends RecordBatches, Partitions, Metadata, AutoClosea
      */
     default boolean isIsolated() {
         return false;
+    }
+
+    /**
+     * Commits and applies an entry that changes nothing in each data group that this node leads. Returns the outcomes
+     * by the name of the data group; a standalone node has none.
+     */
+    default Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
+        return Map.of();
     }
 
     /** The connection to the other nodes. */

@@ -34,6 +34,14 @@ public interface ClusterState {
     ClusterView cluster();
 
     /**
+     * Asks the other nodes for their status. Completes within a few seconds, when {@link #cluster} no longer reports a
+     * node as alive that had crashed or hung before the call.
+     */
+    default CompletableFuture<Void> confirmMembers() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Calls {@code listener} after {@link #cluster} may have changed, for instance after an election. Calls may be
      * merged. They run on a thread of the backend and must not block.
      */

@@ -58,6 +58,8 @@ public record ClusterView(
      * @param featureLevel the newest feature level that it supports, 0 if unknown
      * @param listeners addresses of its additional Kafka listeners, by name
      * @param rack its rack or zone, empty if it has none
+     * @param security what clients need to connect to each Kafka listener, by name, as text that is equal for equal
+     *     settings; empty if unknown
      */
     public record Node(
             int id,
@@ -69,16 +71,18 @@ public record ClusterView(
             String version,
             int featureLevel,
             Map<String, String> listeners,
-            String rack) {
+            String rack,
+            Map<String, String> security) {
 
-        /** Copies the map. */
+        /** Copies the maps. */
         public Node {
             listeners = Map.copyOf(listeners);
+            security = Map.copyOf(security);
         }
 
         /** A node without further details. */
         public Node(int id, String raft, String kafka, String admin, boolean voter, boolean alive) {
-            this(id, raft, kafka, admin, voter, alive, "", 0, Map.of(), "");
+            this(id, raft, kafka, admin, voter, alive, "", 0, Map.of(), "", Map.of());
         }
 
         /** The address of a Kafka listener by name, host:port; empty if there is none of that name. */

@@ -6,6 +6,7 @@ import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Reports about a node except its topics. Thread-safe; a call may take some hundred ms. */
 public interface NodeReports {
@@ -19,6 +20,11 @@ public interface NodeReports {
 
     /** Problems of the node below the backend, such as an I/O error. */
     List<Health.Reason> faults();
+
+    /** Completes when {@link #faults} has the first results of the client probe, or at once during the node's start. */
+    default CompletableFuture<Void> probed() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /**
      * The node's counters and current state.

@@ -311,9 +311,9 @@ class AccessIT {
         change(new AddJoinToken(expired.id(), new JoinToken(5, expired.hash(), 0, 1)));
 
         for (var request : List.of(
-                new NodeJoin.Request(ofNode4.id(), ofNode4.secret(), 5, "db5:7000", new byte[1]),
-                new NodeJoin.Request(ofNode4.id(), expired.secret(), 4, "db4:7000", new byte[1]),
-                new NodeJoin.Request(expired.id(), expired.secret(), 5, "db5:7000", new byte[1]))) {
+                new NodeJoin.Request(ofNode4.id(), ofNode4.secret(), 5, "db5:7000", new byte[1], null),
+                new NodeJoin.Request(ofNode4.id(), expired.secret(), 4, "db4:7000", new byte[1], null),
+                new NodeJoin.Request(expired.id(), expired.secret(), 5, "db5:7000", new byte[1], null))) {
             // When
             var refused = error(() -> admin.client.call(SecurityMethods.JOIN, request, TIMEOUT));
 

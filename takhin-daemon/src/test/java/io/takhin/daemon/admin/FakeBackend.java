@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin;
 
+import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
@@ -57,6 +58,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether two of three voters are unreachable. */
     volatile boolean quorumLost;
+
+    /** The Raft groups that the node reports. */
+    volatile List<RaftGroup> raftGroups = List.of();
 
     /** Whether the node has no backend yet; it opens one once somebody waits for it. */
     volatile boolean starting;
@@ -225,6 +229,11 @@ public final class FakeBackend implements Backend {
                 ready,
                 ready ? "" : "opening logs: 3 of 10");
         return electing || starting ? view.notReady("no leader of data-2") : view;
+    }
+
+    @Override
+    public List<RaftGroup> raftGroups() {
+        return raftGroups;
     }
 
     private List<ClusterView.Node> nodes() {

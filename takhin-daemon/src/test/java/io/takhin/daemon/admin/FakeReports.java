@@ -48,7 +48,8 @@ final class FakeReports implements NodeReports {
                 List.of(),
                 List.of(),
                 0,
-                null);
+                null,
+                List.of());
     }
 
     @Override

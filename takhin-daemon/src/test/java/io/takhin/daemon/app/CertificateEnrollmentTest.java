@@ -10,6 +10,7 @@ import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.security.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,8 @@ class CertificateEnrollmentTest {
     private void prepare(Map<String, String> flags) throws IOException {
         var configuration = ConfigLoader.load(new ConfigSources(null, false, flags, Map.of()))
                 .configuration();
-        new CertificateEnrollment(configuration, certificates).prepare(data, "192.0.2.1:7000");
+        new CertificateEnrollment(configuration, certificates, () -> new ClusterView.Node(1, "", "", "", true, true))
+                .prepare(data, "192.0.2.1:7000");
     }
 
     private void initialised(NodeIdentity.Stage stage) throws IOException {

@@ -32,7 +32,8 @@ class DataGroupsTest {
                 asked,
                 "",
                 Duration.ofMinutes(15),
-                DataSize.parse("100MiB"));
+                DataSize.parse("100MiB"),
+                Duration.ofMillis(600));
 
         // When
         int groups = DataGroups.of(raft, leaders, processors);

@@ -65,6 +65,8 @@ final class NodeTrouble implements AutoCloseable {
 
     /** Causes what needs a running cluster, and ends the third node. */
     void cause() throws IOException, InterruptedException {
+        // The client probe can't write its file.
+        Files.createDirectory(cluster.data(1).resolve("logs").resolve(".probe"));
         damageRecord();
         var refused = assertThrows(
                 TakhinException.class,

@@ -36,11 +36,13 @@ final class ServeProcess implements AutoCloseable {
         return start(data, Map.of());
     }
 
-    /** Starts a daemon with these environment variables. */
-    static ServeProcess start(Path data, Map<String, String> environment) throws IOException {
+    /** Starts a daemon with these environment variables and further flags. */
+    static ServeProcess start(Path data, Map<String, String> environment, String... more) throws IOException {
         var log = Files.createTempFile("takhin-serve-", ".log");
-        var process = launch(
-                log, environment, "--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
+        var flags = new ArrayList<>(
+                List.of("--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0"));
+        flags.addAll(List.of(more));
+        var process = launch(log, environment, flags);
         var line = JavaProcess.readyLine(process, log);
         var ready = RecordJson.read(line.getBytes(StandardCharsets.UTF_8), ReadyLine.class, RecordJson.Unknown.REFUSE);
         return new ServeProcess(process, log, ready);

@@ -38,6 +38,7 @@ final class Alerts {
             new Series("up", "", "1x120"),
             series(Metric.INFO, "node=\"1\",version=\"1.2.3\"", "1x120"),
             series(Metric.READY, "", "1x120"),
+            series(Metric.PROBE_SUCCESS, "check=\"write\"", "1x120"),
             series(Metric.RAFT_HAS_LEADER, "group=\"data-0\"", "1x120"),
             series(Metric.REPLICAS_OFFLINE, "cause=\"damaged\"", "0x120"),
             series(Metric.REPLICAS_REPAIRED, "", "3x120"),
@@ -87,6 +88,15 @@ final class Alerts {
                         "Node {{ $labels.instance }} runs and does not serve clients.",
                         "takhin health shows the reason.",
                         List.of(series(Metric.READY, "", "0x120"))),
+                new Alert(
+                        "TakhinProbeFails",
+                        "critical",
+                        Metric.PROBE_SUCCESS.id() + "{check!=\"ready\"}",
+                        "== 0",
+                        "2m",
+                        "Clients of {{ $labels.instance }} are not served: the check {{ $labels.check }} fails.",
+                        "takhin health shows the cause.",
+                        List.of(series(Metric.PROBE_SUCCESS, "check=\"listener-default\"", "0x120"))),
                 new Alert(
                         "TakhinRaftGroupWithoutLeader",
                         "critical",

@@ -59,7 +59,8 @@ class MeteredRecordsTest {
                                 ScriptedConsumerGroups::new,
                                 () -> 0,
                                 Optional::empty,
-                                () -> new ProcessLimits(0, 0, 0, 0)),
+                                () -> new ProcessLimits(0, 0, 0, 0),
+                                List::of),
                         InstantSource.fixed(Instant.EPOCH))
                 .read(topicsMax, 2);
     }

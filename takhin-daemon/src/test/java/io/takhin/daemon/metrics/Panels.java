@@ -30,6 +30,12 @@ final class Panels {
                         "short",
                         "{{version}}",
                         "count by (version) (" + of(Metric.INFO) + ")"),
+                new Panel(
+                        Subject.NODE,
+                        "Failing checks of the client probe",
+                        "short",
+                        "{{check}}",
+                        "sum by (check) (1 - " + of(Metric.PROBE_SUCCESS) + ")"),
                 new Panel(Subject.NODE, "Uptime", "s", "{{instance}}", of(Metric.UPTIME)),
                 new Panel(
                         Subject.NODE,

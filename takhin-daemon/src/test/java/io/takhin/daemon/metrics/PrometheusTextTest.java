@@ -64,7 +64,8 @@ class PrometheusTextTest {
                     new OfflineReplicas("disk-full", 2, List.of(new OfflineReplicas.Partition("orders", 3)))),
             List.of(new NodeMetrics.Certificate("node", 1_777_636_800_000L)),
             2,
-            new BackupMetrics("file:///backup", true, 1_769_860_755_000L, 4096, 900_000, 1500, 42, 3, null));
+            new BackupMetrics("file:///backup", true, 1_769_860_755_000L, 4096, 900_000, 1500, 42, 3, null),
+            List.of(new NodeMetrics.Check("write", true)));
 
     @Test
     void writesEveryReadingWithItsTypeAndMeaning() throws IOException {

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param logs the directory of the Raft logs, with one directory for each Raft group
  * @param removedLogs where the logs of removed groups are moved to
  * @param beganAlone whether the cluster began with this node as its only voter
- * @param electionMin minimum election timeout; the heartbeat interval is half of it
+ * @param electionMin minimum election timeout
  * @param electionMax maximum election timeout
  * @param segmentBytes size of a log segment; the log is purged by whole segments
  * @param entriesKept number of entries that a follower can lag and still catch up from the log

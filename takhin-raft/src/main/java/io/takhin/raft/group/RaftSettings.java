@@ -55,7 +55,10 @@ public final class RaftSettings {
         // Linearizable reads rely on the leader's lease, or on a round of heartbeats.
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, true);
-        RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(p, 0.9);
+        // The lease must end before any other node can start an election, and that node may have a shorter timeout.
+        double shortest = (double) RaftRpc.ELECTION_SHORTEST.toMillis()
+                / options.electionMin().toMillis();
+        RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(p, 0.9 * Math.min(1, shortest));
         RaftConfigKeys.Rpc.setType(p, new RaftRpc());
         return p;
     }

@@ -207,6 +207,18 @@ final class PeerAppender extends LogAppenderBase {
                 : Math.max(1, TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
     }
 
+    /** Ratis waits half of this node's election timeout, which is too long for a follower with a shorter one. */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        long excessMs = getServer().properties().minRpcTimeoutMs() - RaftRpc.ELECTION_SHORTEST.toMillis();
+        long waitMs = super.getHeartbeatWaitTimeMs();
+        if (excessMs <= 0) {
+            return waitMs;
+        }
+        long sinceSentMs = getFollower().getLastRpcSendTime().elapsedTimeMs();
+        return Math.min(waitMs, RaftRpc.ELECTION_SHORTEST.toMillis() / 2 - sinceSentMs);
+    }
+
     private void heartbeatWhenDue() throws IOException {
         if (getHeartbeatWaitTimeMs() <= 0) {
             send(newAppendEntriesRequest(calls.get(), true));

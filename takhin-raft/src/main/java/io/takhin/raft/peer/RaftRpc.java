@@ -1,5 +1,6 @@
 package io.takhin.raft.peer;
 
+import java.time.Duration;
 import java.util.Objects;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
@@ -13,6 +14,12 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /** The peer protocol as an implementation for Ratis, which creates it by its class name. */
 public final class RaftRpc implements RpcType {
+
+    /**
+     * The shortest election timeout that can be configured. Leases and heartbeats are based on it instead of the node's
+     * own timeout, so that nodes with different timeouts can run together.
+     */
+    public static final Duration ELECTION_SHORTEST = Duration.ofMillis(600);
 
     private static final String PORT = "takhin.raft.port";
 

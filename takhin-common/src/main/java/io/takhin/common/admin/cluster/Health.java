@@ -29,8 +29,8 @@ public record Health(
 
     @Doc("A problem.")
     public record Reason(
-            @Doc("A code for scripts, such as no-leader, not-ready, node-down, storage-failed, replica-offline or"
-                    + " entry-skipped.")
+            @Doc("A code for scripts, such as no-leader, not-ready, node-down, probe-failed, listener-mismatch,"
+                    + " transaction-overdue, storage-failed, replica-offline or entry-skipped.")
             String code,
 
             @Doc("A message.") String message) {}

@@ -51,7 +51,10 @@ public record NodeMetrics(
         long repairedReplicas,
 
         @Doc("What it stores in the continuous backup; absent without one.") @Nullable
-        BackupMetrics backup) {
+        BackupMetrics backup,
+
+        @Doc("The checks of its client probe; empty while it starts.")
+        List<Check> checks) {
 
     /** Default maximum number of topics in a reply. */
     public static final int TOPICS_DEFAULT = 1000;
@@ -67,6 +70,7 @@ public record NodeMetrics(
         consumerLag = List.copyOf(consumerLag);
         offlineReplicas = List.copyOf(offlineReplicas);
         certificates = List.copyOf(certificates);
+        checks = List.copyOf(checks);
     }
 
     @Doc("What to return.")
@@ -82,6 +86,14 @@ public record NodeMetrics(
 
             @Doc("Reservations that failed since the start.")
             long refusals) {}
+
+    @Doc("A check in which a node does what its clients do.")
+    public record Check(
+            @Doc("Its name: ready, listener-NAME, coordinators, transactions, disk, write, read or matching-listeners.")
+            String name,
+
+            @Doc("False if it fails; the health has the reason.")
+            boolean passed) {}
 
     @Doc("A certificate that a node presents.")
     public record Certificate(

@@ -1,6 +1,8 @@
 package io.takhin.common.admin.security;
 
 import io.takhin.common.json.Doc;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Method security.join. */
 public final class NodeJoin {
@@ -15,7 +17,10 @@ public final class NodeJoin {
             @Doc("Its Raft address, HOST:PORT.") String address,
 
             @Doc("Its public key, X.509 SubjectPublicKeyInfo.")
-            byte[] publicKey) {
+            byte[] publicKey,
+
+            @Doc("Its Kafka listeners, which must match those of the members.") @Nullable
+            Listeners listeners) {
 
         /** Omits the secret. */
         @Override
@@ -23,6 +28,16 @@ public final class NodeJoin {
             return "join of node " + nodeId;
         }
     }
+
+    @Doc("The Kafka listeners of a new node.")
+    public record Listeners(
+            @Doc("The advertised address of the default listener, HOST:PORT.")
+            String kafka,
+
+            @Doc("Those of further listeners, by name.") Map<String, String> further,
+
+            @Doc("The security settings of each listener, by name, as nodes describe them.")
+            Map<String, String> security) {}
 
     @Doc("The certificate of a new node. The cluster adds the node as a voter as soon as it answers.")
     public record Reply(

@@ -14,6 +14,7 @@ import io.takhin.daemon.core.security.SecurityChange.AddJoinToken;
 import io.takhin.daemon.core.security.SecurityChange.UseJoinToken;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.daemon.port.security.TokenText;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +88,7 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
             throw TakhinException.of(ErrorCode.UNAUTHENTICATED, "the join token is invalid, expired or already used")
                     .withHint("create one on a member with: takhin security join-token " + request.nodeId());
         }
+        checkListeners(request);
         var certificates = certificates(request);
         if (!hasKey) {
             // A token can be used only once, so of two concurrent requests only one passes.
@@ -94,6 +96,30 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
         }
         Thread.ofVirtual().name("takhin-join-" + request.nodeId()).start(() -> add(request));
         return new NodeJoin.Reply(certificates);
+    }
+
+    /** Refuses before the token is used up, so that the node can join with it once its settings are corrected. */
+    private void checkListeners(NodeJoin.Request request) {
+        var listeners = request.listeners();
+        if (listeners != null) {
+            var node = new ClusterView.Node(
+                    request.nodeId(),
+                    request.address(),
+                    listeners.kafka(),
+                    "",
+                    true,
+                    true,
+                    "",
+                    0,
+                    listeners.further(),
+                    "",
+                    listeners.security());
+            try {
+                ListenerMismatch.refuse(node, backend.cluster().nodes());
+            } catch (IllegalArgumentException e) {
+                throw TakhinException.of(ErrorCode.USAGE, "listeners: " + e.getMessage(), e);
+            }
+        }
     }
 
     private String certificates(NodeJoin.Request request) {

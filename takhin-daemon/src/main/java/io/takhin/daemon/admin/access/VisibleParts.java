@@ -140,7 +140,8 @@ public record VisibleParts(ClusterState backend) {
                         .toList(),
                 metrics.certificates(),
                 metrics.repairedReplicas(),
-                metrics.backup());
+                metrics.backup(),
+                metrics.checks());
     }
 
     private String message(Permits permits, String text) {

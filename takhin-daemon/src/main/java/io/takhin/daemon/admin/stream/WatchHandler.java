@@ -31,6 +31,8 @@ final class WatchHandler implements Streams.StreamHandler {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration LEADERSHIP_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(1);
+
     private final ClusterReports states;
     private final ClusterState backend;
     private final BytePool memory;
@@ -54,6 +56,12 @@ final class WatchHandler implements Streams.StreamHandler {
         var request = Requests.opening(exchange, WatchRequest.class, memory);
         var access = new StreamAccess(permits, Permits::requireUser);
         var changed = new Semaphore(0);
+        access.require();
+        if (state(false).health.healthy()) {
+            // A command that waits for the health must not end on what was known before a node crashed.
+            states.confirm(CONFIRM_TIMEOUT);
+            var _ = state(true);
+        }
         try (var out = exchange.stream("application/x-ndjson");
                 var _ = backend.onMetadata(image -> changed.release())) {
             WatchUpdate sent = null;

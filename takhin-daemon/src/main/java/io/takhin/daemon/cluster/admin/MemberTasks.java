@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The background tasks of every member: it polls the status of the others, and while it leads, it carries out
@@ -87,9 +88,10 @@ public final class MemberTasks {
         this.metadata = new MetadataClient(groups.metadata());
         var clock = ports.clock();
         this.lag = new FollowerLag(groups);
-        this.own = new OwnStatus(options, ports, groups, registry, lag, () -> condition, () -> placed.get());
+        this.own = new OwnStatus(options, ports, groups, registry, lag, this::condition, () -> placed.get());
         this.removal = new RemovalDetector(groups.metadata(), options, ports.faults()::removed);
-        this.monitor = new MemberMonitor(groups.metadata(), peers, this::statusReceived);
+        this.monitor =
+                new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
         this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);
         this.mover = new MemberDriver(groups, monitor);
         this.placement = new PlacementDriver(
@@ -162,6 +164,17 @@ public final class MemberTasks {
         // These decide by how long nodes have been up or away, and by sizes.
         schedule.every(Duration.ofMillis(250), "balance leaders", balancer::balance);
         schedule.every(Duration.ofMillis(500), "place data groups", placement::run);
+    }
+
+    /** The end of the start is reported at once, so that the health of other nodes does not outlast it. */
+    private NodeCondition condition() {
+        var polled = condition;
+        return polled.serving() ? polled : ports.condition().get();
+    }
+
+    /** The status of this node and of the other reachable members. */
+    List<NodeStatus> statuses() {
+        return Stream.concat(Stream.of(status()), monitor.statuses().stream()).toList();
     }
 
     /** Polls the peers' status, and updates it with what this node knows as a leader. */

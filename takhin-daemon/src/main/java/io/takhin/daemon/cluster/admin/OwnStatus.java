@@ -51,7 +51,8 @@ record OwnStatus(
                 self.rack(),
                 placed.get(),
                 groups.complete(),
-                ports.space().spareBytes());
+                ports.space().spareBytes(),
+                self.security());
     }
 
     /** The members that this node knows. */

@@ -65,7 +65,8 @@ public final class RaftAdmin implements ClusterAdmin {
                 groups.metadata(),
                 options.clusterId(),
                 peers,
-                () -> groups.image().featureLevel());
+                () -> groups.image().featureLevel(),
+                tasks::statuses);
         var emptying = new NodeEmptying(groups, locations, monitor, metadata);
         this.members = new MembershipRequests(
                 groups.metadata(), groups.signals(), monitor, joinClient, metadata, tasks.lag, emptying, clock);

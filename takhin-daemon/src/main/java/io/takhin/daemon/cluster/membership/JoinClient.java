@@ -9,12 +9,14 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.peer.PeerNotReadyException;
 import io.takhin.raft.peer.UnknownRaftGroupException;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +24,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /** Checks the node at an address before it is added, and sends it the cluster to join. Blocks the caller. */
 public record JoinClient(
-        RaftGroupIds ids, RaftReplica metadata, String clusterId, Peers peers, IntSupplier featureLevel) {
+        RaftGroupIds ids,
+        RaftReplica metadata,
+        String clusterId,
+        Peers peers,
+        IntSupplier featureLevel,
+        Supplier<List<NodeStatus>> members) {
 
     /** How long connecting to an address is retried. */
     private static final Duration RETRY_TIME_MAX = Duration.ofSeconds(20);
@@ -142,6 +150,8 @@ public record JoinClient(
                                     + status.featureLevels().newest() + ", but the cluster is at " + level)
                     .withHint("install the cluster's release on it"));
         }
+        ListenerMismatch.refuse(
+                status.node(), members.get().stream().map(NodeStatus::node).toList());
     }
 
     private static TakhinException unreachable(NodeAddress node, Exception e) {
@@ -159,7 +169,7 @@ public record JoinClient(
         return new TakhinException(
                 AdminError.of(ErrorCode.DEADLINE, "node " + node.id() + " does not answer at " + node.raft() + reason)
                         .withHint("start it there, with an empty directory and no initial voters: takhin serve --id "
-                                + node.id() + " --raft " + node.raft()),
+                                + node.id() + " --raft " + node.raft() + " --kafka HOST:PORT"),
                 e);
     }
 

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
  */
 public final class MemberMonitor {
 
-    /** A node without an answer for this long counts as unreachable. */
-    private static final long ALIVE_NANOS = 3_000_000_000L;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private final RaftReplica group;
     private final Peers peers;
+    private final long aliveNanos;
     private final Consumer<NodeStatus> listener;
     private final Map<Integer, Answer> lastAnswers = new ConcurrentHashMap<>();
     private final Map<Integer, Long> pending = new ConcurrentHashMap<>();
@@ -35,8 +35,12 @@ public final class MemberMonitor {
 
     private record Answer(NodeStatus status, long sinceNanos, long atNanos) {}
 
-    /** Monitors the members of a group; {@code listener} receives each status, on a thread of Ratis. */
-    public MemberMonitor(RaftReplica group, Peers peers, Consumer<NodeStatus> listener) {
+    /**
+     * Monitors the members of a group; {@code listener} receives each status, on a thread of Ratis. A node without an
+     * answer for {@code silenceMax} counts as unreachable.
+     */
+    public MemberMonitor(RaftReplica group, Peers peers, Duration silenceMax, Consumer<NodeStatus> listener) {
+        this.aliveNanos = silenceMax.toNanos();
         this.group = group;
         this.peers = peers;
         this.listener = listener;
@@ -57,7 +61,7 @@ public final class MemberMonitor {
         for (var peer : members) {
             int id = peer.id();
             var before = pending.get(id);
-            if (id != group.nodeId() && (before == null || now - before > ALIVE_NANOS)) {
+            if (id != group.nodeId() && (before == null || now - before > aliveNanos)) {
                 pending.put(id, now);
                 var _ = record(id, peers.query(group.id(), peer, new ReplicaQuery.Hello()))
                         .whenComplete((_, _) -> pending.remove(id));
@@ -72,8 +76,7 @@ public final class MemberMonitor {
     public void refresh(Duration timeout) {
         var answers = group.members().stream()
                 .filter(peer -> !isThisNode(peer.id()))
-                .map(peer ->
-                        record(peer.id(), peers.queryLater(group.id(), peer, new ReplicaQuery.Hello(), Duration.ZERO)))
+                .map(peer -> request(peer, Duration.ZERO))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers)
                 .exceptionally(_ -> null)
@@ -81,7 +84,26 @@ public final class MemberMonitor {
                 .join();
     }
 
-    private CompletableFuture<?> record(int id, CompletableFuture<byte[]> request) {
+    /**
+     * Requests the status of the members that count as reachable. Completes when each has answered or no longer counts
+     * as reachable, so that a node that has just crashed or hangs is not reported as alive. Never fails.
+     */
+    public CompletableFuture<Void> confirm() {
+        var answers = group.members().stream()
+                .filter(peer -> !isThisNode(peer.id()) && alive(peer.id()))
+                // The first request to a crashed node can fail on its old connection; the second finds the port closed.
+                .map(peer -> request(peer, Duration.ZERO).exceptionallyCompose(_ -> request(peer, RETRY_DELAY)))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(answers)
+                .exceptionally(_ -> null)
+                .completeOnTimeout(null, aliveNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private CompletableFuture<byte[]> request(RaftMember peer, Duration delay) {
+        return record(peer.id(), peers.queryLater(group.id(), peer, new ReplicaQuery.Hello(), delay));
+    }
+
+    private CompletableFuture<byte[]> record(int id, CompletableFuture<byte[]> request) {
         return request.whenComplete((answer, failure) -> {
             if (failure == null) {
                 received(id, answer);
@@ -104,7 +126,7 @@ public final class MemberMonitor {
                 long at = now - follower.silentMs() * 1_000_000;
                 // A new leader initially considers all followers reachable, even those that have left the cluster.
                 boolean belongs = each.group().equals(group.name()) || members.contains(follower.nodeId());
-                if (belongs && now - at < ALIVE_NANOS) {
+                if (belongs && now - at < aliveNanos) {
                     followed.merge(follower.nodeId(), at, Math::max);
                 }
             }
@@ -139,18 +161,20 @@ public final class MemberMonitor {
      */
     public boolean alive(int nodeId) {
         return isThisNode(nodeId)
-                || (hasAnswered(nodeId) && silentMs(nodeId) < ALIVE_NANOS / 1_000_000 && !isPortClosed(nodeId));
+                || (hasAnswered(nodeId) && silentMs(nodeId) < aliveNanos / 1_000_000 && !isPortClosed(nodeId));
     }
 
     private boolean answers(int nodeId) {
         var last = lastAnswers.get(nodeId);
-        return last != null && System.nanoTime() - last.atNanos < ALIVE_NANOS && !isPortClosed(nodeId);
+        return last != null && System.nanoTime() - last.atNanos < aliveNanos && !isPortClosed(nodeId);
     }
 
     /** Whether the node's port was found closed after its last answer. */
     private boolean isPortClosed(int nodeId) {
         var at = refused.get(nodeId);
-        return at != null && at - lastNanos(nodeId) > 0;
+        var last = lastAnswers.get(nodeId);
+        // A new leader reports a recent reply of every follower, so its word counts only for nodes that never answer.
+        return at != null && at - (last == null ? lastNanos(nodeId) : last.atNanos) > 0;
     }
 
     private boolean hasAnswered(int nodeId) {

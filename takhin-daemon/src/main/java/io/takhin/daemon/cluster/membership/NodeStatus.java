@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete the index up to which it has applied each data group that lacks no records on this node, by name;
  *     null while it waits to be added
  * @param spareBytes the free space on its disk beyond the reserve, null while it waits to be added
+ * @param security see {@link ClusterView.Node#security}; null from nodes that support only feature level 5
  */
 public record NodeStatus(
         int nodeId,
@@ -54,7 +55,8 @@ public record NodeStatus(
         String rack,
         @Nullable Map<String, Long> placed,
         @Nullable Map<String, Long> complete,
-        @Nullable Long spareBytes) {
+        @Nullable Long spareBytes,
+        @Nullable Map<String, String> security) {
 
     /** The status of a node that waits to be added to a cluster. */
     public static NodeStatus joining(ClusterView.Node self, String version, NodeCondition condition) {
@@ -78,7 +80,8 @@ public record NodeStatus(
                 self.rack(),
                 null,
                 null,
-                null);
+                null,
+                self.security());
     }
 
     /** The feature levels that a release supports. */
@@ -86,6 +89,27 @@ public record NodeStatus(
 
         /** The feature levels of this release. */
         public static final Levels OWN = new Levels(FeatureLevel.OLDEST, FeatureLevel.NEWEST);
+    }
+
+    /** See {@link ClusterView.Node#security}. */
+    public Map<String, String> listenerSecurity() {
+        return security == null ? Map.of() : security;
+    }
+
+    /** The node as a reachable voter, without its Raft address. */
+    ClusterView.Node node() {
+        return new ClusterView.Node(
+                nodeId,
+                "",
+                kafka,
+                admin,
+                true,
+                true,
+                version,
+                featureLevels.newest(),
+                listeners,
+                rack,
+                listenerSecurity());
     }
 
     /** Whether the node has carried out this version of the placement of a data group. */

@@ -3,6 +3,7 @@ package io.takhin.daemon.kafka.access;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.Callers;
+import io.takhin.daemon.kafka.api.ProbeIdentity;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.port.security.AuditTrail;
@@ -47,7 +48,7 @@ record GuardedHandler<T extends AbstractRequest>(
     public CompletableFuture<Reply> handle(RequestContext context, T request) {
         var caller = Callers.of(context);
         var missing = ChangedResources.missing(request, metadata.get());
-        var reply = access.active()
+        var reply = access.active() && !(ProbeIdentity.sent(context) && ProbeIdentity.permits(request))
                 ? GuardedApis.<T>guardOf(handler.key())
                         .answer(
                                 new Permits(access, caller, metadata.get()),

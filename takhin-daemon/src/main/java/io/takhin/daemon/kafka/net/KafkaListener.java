@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ListenerName;
@@ -52,6 +53,7 @@ final class KafkaListener implements AutoCloseable {
     private volatile @Nullable Acceptor acceptor;
     private final SlowRequests slowRequests;
     private final ClientQuotas quotas;
+    private volatile LongSupplier probeRequests = () -> 0;
     private long drainedNs;
 
     private KafkaListener(
@@ -117,6 +119,11 @@ final class KafkaListener implements AutoCloseable {
         return settings.name();
     }
 
+    /** See {@link KafkaListeners#probeRequests}. */
+    long probeRequests() {
+        return probeRequests.getAsLong();
+    }
+
     /** The bound port. */
     int port() {
         return port;
@@ -163,6 +170,7 @@ final class KafkaListener implements AutoCloseable {
                 logged,
                 slowRequests,
                 quotas);
+        probeRequests = starter::probeRequests;
         var channels = new ServerChannels(security, registry::versions);
         for (int i = 0; i < limits.processors(); i++) {
             var renewable = new RenewableChannels(channels);

@@ -102,6 +102,11 @@ public final class KafkaListeners implements AutoCloseable {
         return named(name).port();
     }
 
+    /** The number of requests of this process's client probe that have arrived at a listener. Thread-safe. */
+    public long probeRequests(String name) {
+        return named(name).probeRequests();
+    }
+
     private KafkaListener named(String name) {
         return all.stream()
                 .filter(listener -> listener.name().equals(name))

@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.net;
 
 import io.takhin.common.net.LoggedAddresses;
 import io.takhin.daemon.kafka.api.ApiRegistry;
+import io.takhin.daemon.kafka.api.ProbeIdentity;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.security.AnonymousClients;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -57,6 +59,7 @@ final class RequestStarter {
     private final SlowRequests slowRequests;
     private final ClientQuotas quotas;
     private final ResponseSizes sizes = new ResponseSizes();
+    private final AtomicLong probeRequests = new AtomicLong();
 
     /** Starts requests on the calling thread, but those that may take long on {@code slowRequests}. */
     RequestStarter(
@@ -118,7 +121,12 @@ final class RequestStarter {
                             versions.data().clientSoftwareName(),
                             versions.data().clientSoftwareVersion()));
         }
-        if (header.apiKey() != ApiKeys.API_VERSIONS && connection.isDueForNote(System.nanoTime())) {
+        if (ProbeIdentity.sent(parsed.context())) {
+            if (!ProbeIdentity.permits(parsed.request())) {
+                throw new IOException("the client probe may not send " + header.apiKey());
+            }
+            probeRequests.incrementAndGet();
+        } else if (header.apiKey() != ApiKeys.API_VERSIONS && connection.isDueForNote(System.nanoTime())) {
             noteAnonymous(channel, header);
         }
         boolean pipelined = registry.pipelined(header.apiKey());
@@ -129,6 +137,11 @@ final class RequestStarter {
                 || responseBytes > QUICK_RESPONSE_BYTES
                 || registry.takesLong(parsed.request());
         return Optional.of(new Exchange(connection, parsed, pipelined, slow, frame, responseBytes));
+    }
+
+    /** The number of requests that this process's client probe has sent to the listener. Thread-safe. */
+    long probeRequests() {
+        return probeRequests.get();
     }
 
     private void noteAnonymous(KafkaChannel channel, RequestHeader header) {
@@ -170,7 +183,9 @@ final class RequestStarter {
     private CompletableFuture<Reply> handle(Exchange exchange) {
         var connection = exchange.connection;
         try {
-            exchange.throttle(quotas.begin(exchange.context, exchange.request));
+            if (!ProbeIdentity.sent(exchange.context)) {
+                exchange.throttle(quotas.begin(exchange.context, exchange.request));
+            }
         } catch (ThrottlingQuotaExceededException e) {
             exchange.throttle(e.throttleTimeMs());
             return CompletableFuture.failedFuture(e);
@@ -197,7 +212,7 @@ final class RequestStarter {
 
     /** Throttles the client of a completed request if it has exceeded its quotas. Has no effect when repeated. */
     void throttle(Exchange exchange, Reply reply) {
-        if (exchange.isCounted()) {
+        if (exchange.isCounted() || ProbeIdentity.sent(exchange.context)) {
             return;
         }
         exchange.counted();

@@ -46,6 +46,7 @@ class FormerMembersTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

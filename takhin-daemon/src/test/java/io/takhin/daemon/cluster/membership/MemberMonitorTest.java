@@ -19,6 +19,7 @@ import io.takhin.raft.peer.PeerPort;
 import io.takhin.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,8 @@ class MemberMonitorTest {
         try (var node = new RaftNode(options.server(), groups, port);
                 var peers = new Peers(GATE)) {
             node.start();
-            var watch = new MemberMonitor(new RaftReplica(node, groups.getFirst(), peers.client()), peers, _ -> {});
+            var watch = new MemberMonitor(
+                    new RaftReplica(node, groups.getFirst(), peers.client()), peers, Duration.ofSeconds(3), _ -> {});
             watch.followersAnswered(List.of(
                     new NodeStatus.Led("metadata", 0, List.of(new NodeStatus.Follower(2, 0, 0)), 1L, null, null)));
             assertTrue(watch.alive(2));

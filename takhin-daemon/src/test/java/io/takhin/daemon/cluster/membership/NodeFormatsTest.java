@@ -58,6 +58,7 @@ class NodeFormatsTest {
                     "r",
                     null,
                     null,
+                    null,
                     null),
             new ReplicaQuery.NewestCheckpoint(),
             new ReplicaQuery.Records(TOPIC, 1, 5, 6),

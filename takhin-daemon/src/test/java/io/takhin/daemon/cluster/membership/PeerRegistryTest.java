@@ -218,6 +218,7 @@ class PeerRegistryTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 }

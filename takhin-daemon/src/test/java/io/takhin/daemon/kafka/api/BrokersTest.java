@@ -33,7 +33,7 @@ class BrokersTest {
     void returnsTheAddressesOfTheListener() {
         // Given
         var both = new ClusterView.Node(
-                3, "c:7000", "c:9092", "c:7070", true, true, "", 2, Map.of("external", "[::1]:9094"), "b");
+                3, "c:7000", "c:9092", "c:7070", true, true, "", 2, Map.of("external", "[::1]:9094"), "b", Map.of());
         var view = new ClusterView("c", 1, OptionalInt.of(1), List.of(ALIVE, both), true, "");
         var external = new ListenerName("external");
 

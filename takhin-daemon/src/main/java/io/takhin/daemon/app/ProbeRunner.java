@@ -1,0 +1,160 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.metrics.NodeMetrics;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ProbeCheck;
+import io.takhin.daemon.port.ProbeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Regularly does what clients do, and reports what fails, so that the health rests on observation and not only on what
+ * the parts of the node believe. One thread runs the checks one after the other; all methods are thread-safe.
+ *
+ * <p>While the node is not ready, every check would fail for that reason, so only the readiness is checked.
+ */
+final class ProbeRunner implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProbeRunner.class);
+
+    /** A run that takes longer is blocked where no timeout applies, such as in a system call. */
+    private static final Duration RUN_MAX = Duration.ofSeconds(40);
+
+    private final Supplier<ClusterView> cluster;
+    private final LongSupplier nanoTime;
+    private final ProbeCheck readiness = new ProbeCheck("ready", this::requireReady);
+    private final Map<String, CheckState> states = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().daemon().name("takhin-client-probe").factory());
+    private volatile List<ProbeCheck> checks = List.of();
+    private volatile @Nullable Run running;
+
+    private record Run(ProbeCheck check, long startNanos) {}
+
+    ProbeRunner(Supplier<ClusterView> cluster, LongSupplier nanoTime) {
+        this.cluster = cluster;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Sets the checks, before the node reports that it is ready. */
+    void use(List<ProbeCheck> all) {
+        checks = Stream.concat(Stream.of(readiness), all.stream()).toList();
+    }
+
+    /** Starts to run the checks. */
+    void start() {
+        var _ = thread.scheduleWithFixedDelay(this::runDue, 0, CheckState.RETRY.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Completes when each check has run once; at once if the node has not got so far in its start. */
+    CompletableFuture<Void> firstRound() {
+        return checks.isEmpty() ? CompletableFuture.completedFuture(null) : firstRound;
+    }
+
+    /** Runs the checks that are due. Must not be called concurrently. */
+    void runDue() {
+        boolean ready = cluster.get().ready();
+        for (var check : checks) {
+            long nowNanos = nanoTime.getAsLong();
+            var state = states.getOrDefault(check.name(), CheckState.first(nowNanos));
+            if (check.equals(readiness) || (ready && nowNanos - state.dueNanos() >= 0)) {
+                if (!thread.isShutdown()) {
+                    run(check, state, nowNanos);
+                }
+            } else if (!ready) {
+                states.remove(check.name());
+            }
+        }
+        firstRound.complete(null);
+    }
+
+    private void run(ProbeCheck check, CheckState before, long startNanos) {
+        CheckState after;
+        running = new Run(check, startNanos);
+        try {
+            check.action().run();
+            after = CheckState.passed(nanoTime.getAsLong());
+        } catch (ProbeException e) {
+            after = before.failed(e, startNanos, nanoTime.getAsLong());
+        } catch (RuntimeException e) {
+            var failure = ProbeException.suspected("the check " + check.name() + " failed: " + e, e);
+            after = before.failed(failure, startNanos, nanoTime.getAsLong());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        } finally {
+            running = null;
+        }
+        states.put(check.name(), after);
+        if (after.reported().isPresent() != before.reported().isPresent() && !thread.isShutdown()) {
+            after.reported()
+                    .ifPresentOrElse(
+                            reason -> LOG.atWarn()
+                                    .addKeyValue("check", check.name())
+                                    .addKeyValue("reason", reason)
+                                    .log("A check of the client probe fails"),
+                            () -> LOG.atInfo()
+                                    .addKeyValue("check", check.name())
+                                    .log("A check of the client probe passes again"));
+        }
+    }
+
+    private void requireReady() throws ProbeException {
+        var view = cluster.get();
+        if (!view.ready()) {
+            throw ProbeException.suspected("it is not ready: " + view.notReadyReason());
+        }
+    }
+
+    private Optional<String> failure(ProbeCheck check) {
+        var run = running;
+        if (run != null && run.check.equals(check) && nanoTime.getAsLong() - run.startNanos > RUN_MAX.toNanos()) {
+            return Optional.of(
+                    "the check " + check.name() + " has been blocked for more than " + RUN_MAX.toSeconds() + "s");
+        }
+        return Optional.ofNullable(states.get(check.name())).flatMap(CheckState::reported);
+    }
+
+    /** The failures, as reasons of the health. That this node is not ready is not among them. */
+    List<Health.Reason> reasons() {
+        return checks.stream()
+                .filter(check -> !check.equals(readiness))
+                .flatMap(check -> failure(check).map(text -> new Health.Reason(check.code(), text)).stream())
+                .toList();
+    }
+
+    /** Why this node has not been ready for some time, for the health on other nodes. */
+    Optional<Health.Reason> notReady() {
+        return failure(readiness)
+                .filter(_ -> !cluster.get().ready())
+                .map(text -> new Health.Reason("node-not-serving", text));
+    }
+
+    /** The result of each check, for the metrics. */
+    List<NodeMetrics.Check> results() {
+        return checks.stream()
+                .map(check -> new NodeMetrics.Check(check.name(), failure(check).isEmpty()))
+                .toList();
+    }
+
+    /** Starts no more checks. One in progress is not interrupted, because that would close the files that it reads. */
+    @Override
+    public void close() {
+        thread.shutdown();
+        firstRound.complete(null);
+    }
+}

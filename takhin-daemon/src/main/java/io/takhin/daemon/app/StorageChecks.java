@@ -1,0 +1,102 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.error.FileErrors;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ProbeCheck;
+import io.takhin.daemon.port.ProbeException;
+import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.port.log.PartitionLeader;
+import io.takhin.daemon.port.log.ReadRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** The checks of the client probe that write and read. None of them changes a topic. Used by one thread. */
+final class StorageChecks {
+
+    private static final int READ_BYTES = 4096;
+
+    private final Backend backend;
+    private final Path logs;
+
+    /** Counts the runs that have passed, so that each reads other partitions. */
+    private int round;
+
+    private boolean started;
+
+    /** Checks a backend whose partition logs are in {@code logs}. */
+    StorageChecks(Backend backend, Path logs) {
+        this.backend = backend;
+        this.logs = logs;
+    }
+
+    List<ProbeCheck> all() {
+        return List.of(
+                new ProbeCheck("disk", this::disk),
+                new ProbeCheck("write", this::write),
+                new ProbeCheck("read", this::read));
+    }
+
+    /** Creates and syncs a file beside the partition logs, as a new segment does. */
+    private void disk() throws ProbeException {
+        try (var file = FileChannel.open(
+                logs.resolve(".probe"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            file.write(ByteBuffer.allocate(1));
+            file.force(false);
+        } catch (IOException e) {
+            throw ProbeException.suspected("can't write a file in " + logs + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    /**
+     * Takes an entry through the Raft log, the followers and the state machine of each data group that this node leads.
+     */
+    private void write() throws ProbeException, InterruptedException {
+        if (!started) {
+            // The first run follows the start, in which each leader has committed the first entry of its term.
+            started = true;
+            return;
+        }
+        for (var commit : backend.commitEmptyEntries(ProbeCheck.TIMEOUT).entrySet()) {
+            var _ = ProbeCheck.done("a write to Raft group " + commit.getKey(), commit.getValue());
+        }
+    }
+
+    /** Reads the end of one partition of each data group that this node leads. A failed one is read again next time. */
+    private void read() throws ProbeException, InterruptedException {
+        var led = new TreeMap<Integer, List<PartitionId>>();
+        var image = backend.metadata();
+        for (var topic : image.topicsByName()) {
+            topic.partitions()
+                    .filter(id ->
+                            backend.leader(id) instanceof Outcome.Done<PartitionLeader>(var leader) && leader.here())
+                    .forEach(id -> led.computeIfAbsent(topic.groups().get(id.partition()), _ -> new ArrayList<>())
+                            .add(id));
+        }
+        for (var partitions : led.values()) {
+            var id = partitions.get(Math.floorMod(round, partitions.size()));
+            read(id, "a read of " + image.topic(id.topicId()).orElseThrow().name() + "-" + id.partition());
+        }
+        round++;
+    }
+
+    private void read(PartitionId id, String step) throws ProbeException, InterruptedException {
+        long start = ProbeCheck.done(step, backend.offsetAt(id, new OffsetQuery.Earliest()))
+                .offset();
+        long end = ProbeCheck.done(step, backend.offsetAt(id, new OffsetQuery.Latest(Isolation.READ_UNCOMMITTED)))
+                .offset();
+        var request = new ReadRequest(Math.max(start, end - 1), READ_BYTES, false, Isolation.READ_UNCOMMITTED);
+        var _ = ProbeCheck.done(step, backend.read(id, request));
+    }
+}

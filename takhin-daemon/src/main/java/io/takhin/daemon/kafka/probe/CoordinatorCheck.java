@@ -1,0 +1,96 @@
+package io.takhin.daemon.kafka.probe;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.api.Leadership;
+import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
+import io.takhin.daemon.kafka.peer.NodeRequests;
+import io.takhin.daemon.port.Partitions;
+import io.takhin.daemon.port.ProbeCheck;
+import io.takhin.daemon.port.ProbeException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsResponse;
+
+/**
+ * Sends a request to each shard of the two coordinators whose partition this node leads. It describes a consumer group
+ * or transactional id that does not exist, which only a loaded and running shard can answer.
+ */
+public record CoordinatorCheck(
+        Partitions backend, NodeRequests nodes, CoordinatorTopic groups, CoordinatorTopic transactions)
+        implements ProbeCheck.Action {
+
+    private static final Set<Errors> ANSWERS =
+            Set.of(Errors.NONE, Errors.GROUP_ID_NOT_FOUND, Errors.TRANSACTIONAL_ID_NOT_FOUND);
+
+    /** Keys that are tried for each partition of the topic, to find one that belongs to it. */
+    private static final int KEYS_PER_PARTITION = 100;
+
+    @Override
+    public void run() throws ProbeException, InterruptedException {
+        var groupIds = keys(groups);
+        if (!groupIds.isEmpty()) {
+            var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(groupIds));
+            for (var group : ((DescribeGroupsResponse) send(groups, request.build()))
+                    .data()
+                    .groups()) {
+                check(groups, group.groupId(), group.errorCode());
+            }
+        }
+        var ids = keys(transactions);
+        if (!ids.isEmpty()) {
+            var request = new DescribeTransactionsRequest.Builder(
+                    new DescribeTransactionsRequestData().setTransactionalIds(ids));
+            for (var state : ((DescribeTransactionsResponse) send(transactions, request.build()))
+                    .data()
+                    .transactionStates()) {
+                check(transactions, state.transactionalId(), state.errorCode());
+            }
+        }
+    }
+
+    private AbstractResponse send(CoordinatorTopic topic, AbstractRequest request)
+            throws ProbeException, InterruptedException {
+        return ProbeCheck.await(
+                "a request to the coordinator of " + topic.name(),
+                nodes.call(backend.cluster().nodeId(), request));
+    }
+
+    private static void check(CoordinatorTopic topic, String key, short errorCode) throws ProbeException {
+        var error = Errors.forCode(errorCode);
+        if (!ANSWERS.contains(error)) {
+            throw ProbeException.suspected("the coordinator of " + topic.name() + "-"
+                    + topic.partitionFor(key).orElse(-1) + " returns " + error + "; see the node's log");
+        }
+    }
+
+    /** A key for each partition of the topic that this node leads. */
+    private List<String> keys(CoordinatorTopic topic) {
+        var missing = topic.state().stream()
+                .flatMap(TopicState::partitions)
+                .filter(id -> Leadership.check(backend, id, -1) == Errors.NONE)
+                .map(PartitionId::partition)
+                .collect(Collectors.toCollection(HashSet::new));
+        int attempts = KEYS_PER_PARTITION
+                * topic.state().map(TopicState::partitionCount).orElse(0);
+        var keys = new ArrayList<String>();
+        for (int n = 0; n < attempts && !missing.isEmpty(); n++) {
+            var key = "takhin-probe-" + n;
+            if (missing.remove(topic.partitionFor(key).orElse(-1))) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+}

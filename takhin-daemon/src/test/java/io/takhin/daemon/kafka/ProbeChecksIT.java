@@ -1,0 +1,175 @@
+package io.takhin.daemon.kafka;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.kafka.api.ProbeIdentity;
+import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
+import io.takhin.daemon.kafka.peer.NodeRequests;
+import io.takhin.daemon.kafka.probe.CoordinatorCheck;
+import io.takhin.daemon.kafka.probe.TransactionCheck;
+import io.takhin.daemon.kafka.txn.OpenTransactions;
+import io.takhin.daemon.port.ProbeCheck;
+import io.takhin.daemon.port.ProbeException;
+import io.takhin.daemon.port.Records;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The checks of the client probe for coordinators and transactions, on a node with an open transaction. */
+class ProbeChecksIT {
+
+    @TempDir
+    private Path directory;
+
+    private KafkaTestNode node;
+    private NodeRequests nodes;
+    private KafkaProducer<String, String> producer;
+    private Instant now = Instant.now();
+
+    @BeforeEach
+    void start() throws Exception {
+        node = KafkaTestNode.start(directory, 0);
+        nodes = new NodeRequests(node.backend());
+        nodes.serve(node.registry());
+        producer = new KafkaProducer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        node.bootstrap(),
+                        "transactional.id",
+                        "billing",
+                        "transaction.timeout.ms",
+                        600_000),
+                new StringSerializer(),
+                new StringSerializer());
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("orders", 0, null, "open")).get();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        producer.close(Duration.ZERO);
+        node.close();
+    }
+
+    private TransactionCheck transactions(CoordinatorTopic topic) {
+        return new TransactionCheck(
+                node.backend(),
+                nodes,
+                topic,
+                () -> OpenTransactions.of(node.coordinators().transactions()),
+                () -> now);
+    }
+
+    @Test
+    void namesATransactionOnlyWhenItIsOpenBeyondItsTimeout() throws Exception {
+        // Given: two runs, because the second one looks the transaction up
+        var check = transactions(node.coordinators().transactions().topic());
+        check.run();
+        check.run();
+
+        // When
+        now = now.plus(Duration.ofMinutes(20));
+        var message =
+                String.valueOf(assertThrows(ProbeException.class, check::run).getMessage());
+
+        // Then
+        assertTrue(
+                message.contains("\"billing\" is Ongoing beyond its timeout") && message.contains("orders-0"), message);
+    }
+
+    @Test
+    void namesATransactionThatNoCoordinatorKnows() throws Exception {
+        // Given
+        var partition = node.backend().metadata().topic("orders").orElseThrow().partition(1);
+        var batch = MemoryRecords.withTransactionalRecords(
+                Compression.NONE, 777_777, (short) 0, 0, new SimpleRecord(new byte[1]));
+        assertInstanceOf(
+                Outcome.Done.class,
+                node.backend()
+                        .append(partition, Records.durable(batch.buffer()))
+                        .join());
+        var check = transactions(node.coordinators().transactions().topic());
+        check.run();
+
+        // When
+        var message =
+                String.valueOf(assertThrows(ProbeException.class, check::run).getMessage());
+
+        // Then
+        assertTrue(message.contains("producer 777777 at offset 0 of orders-1 is unknown"), message);
+    }
+
+    @Test
+    void failsWhenAShardOfACoordinatorIsNotLoaded() {
+        // Given
+        var both = node.coordinators();
+        var check = new CoordinatorCheck(
+                node.backend(),
+                nodes,
+                both.groups().topic(),
+                both.transactions().topic());
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!passes(check)) {
+            assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for the shards to be loaded");
+        }
+
+        // When
+        both.transactions().close();
+
+        // Then
+        assertThrows(ProbeException.class, check::run);
+    }
+
+    private static boolean passes(ProbeCheck.Action check) {
+        try {
+            check.run();
+            return true;
+        } catch (ProbeException | InterruptedException e) {
+            return false;
+        }
+    }
+
+    @Test
+    void closesAConnectionThatUsesTheProbesSecretForOtherRequests() throws IOException {
+        // Given
+        var request = MetadataRequest.Builder.allTopics().build();
+        var body = request.serializeWithHeader(
+                new RequestHeader(ApiKeys.METADATA, request.version(), ProbeIdentity.SECRET, 1));
+        var frame = ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                .putInt(body.remaining())
+                .put(body);
+
+        try (var socket =
+                new Socket(InetAddress.getLoopbackAddress(), node.listener().port())) {
+            // When
+            socket.getOutputStream().write(frame.array());
+
+            // Then
+            assertEquals(-1, socket.getInputStream().read());
+        }
+    }
+}
