@@ -7,14 +7,15 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Protects from other web pages. On the loopback address the listener requires no login, and a browser on the same
- * machine would send requests for any page. Browsers name the sender in the fields Origin and Sec-Fetch-Site, so that
- * only this node's own page is served, and it can change nothing. After DNS rebinding another page has the same origin
- * as the node, but the Host field still contains that page's name, so only known names are accepted.
+ * Protects the admin listener from requests that other websites make through a browser. On the loopback address the
+ * listener requires no login, and a browser on the same machine would send requests for any site that it shows.
+ * Browsers name the sender in the headers Origin and Sec-Fetch-Site, so only requests of this node's own web UI are
+ * accepted, and those can't change anything. After DNS rebinding, another site has the same origin as the node, but the
+ * Host header still contains that site's name, so only known host names are accepted.
  */
 record BrowserGuard(Set<String> hosts) {
 
-    /** The node's own page, and addresses that the user has typed. */
+    /** The values of Sec-Fetch-Site for the node's own web UI, and for addresses that the user has typed. */
     private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
 
     /** Whether a request was sent by a web page. */
@@ -23,7 +24,7 @@ record BrowserGuard(Set<String> hosts) {
                 || exchange.field("Sec-Fetch-Site").isPresent();
     }
 
-    /** Throws if the request may come from another web page than this node's. */
+    /** Throws if the request may come from a website other than this node's web UI. */
     void check(HttpExchange exchange) {
         var address = exchange.field("Host").orElse("").toLowerCase(Locale.ROOT);
         boolean sameOrigin = exchange.field("Origin")

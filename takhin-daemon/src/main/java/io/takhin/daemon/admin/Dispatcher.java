@@ -64,7 +64,8 @@ final class Dispatcher implements HttpHandler {
 
     @Override
     public void handle(HttpExchange exchange) throws IOException {
-        // Links may lead to the page, and its files contain nothing about the cluster.
+        // The origin is not checked: links on other sites may lead to the web UI, and its files contain nothing about
+        // the cluster.
         boolean forWebUi = WebUiFiles.serves(exchange);
         handle(exchange, forWebUi ? guard::checkHost : guard::check);
     }

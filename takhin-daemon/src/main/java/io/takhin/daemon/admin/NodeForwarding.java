@@ -22,9 +22,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Requests that another node answers: {@code POST /v1/nodes/ID/METHOD}, for read-only methods. So one node is enough to
- * see all, also where the others accept no connection or no login from the client. The node that receives the request
- * checks the permission, and forwards it over the connections between nodes:
+ * Forwards read-only admin requests to another node: {@code POST /v1/nodes/ID/METHOD}. So a client can inspect all
+ * nodes through one, even if it can't connect or log in to the others. The node that receives the request checks the
+ * permission, and forwards it over the connections between nodes:
  *
  * <pre>
  * request   path | LF | JSON

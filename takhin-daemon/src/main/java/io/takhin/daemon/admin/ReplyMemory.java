@@ -35,7 +35,7 @@ final class ReplyMemory {
      * @throws TakhinException with OVERLOADED if there is no memory in time
      */
     long reserve(String method, BytePool.Arrival memory) throws InterruptedIOException {
-        // It may wait for records, and limits its replies itself.
+        // This method may wait for records, so it must not hold memory meanwhile. It limits its replies itself.
         long expected = method.equals(AdminMethods.RECORD_READ.name()) ? 0 : estimates.next(method);
         if (expected > 0) {
             CountedInput.reserve(memory, expected, TIMEOUT);

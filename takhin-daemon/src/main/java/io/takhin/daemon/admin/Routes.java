@@ -294,8 +294,8 @@ final class Routes {
     }
 
     /**
-     * The route of a read-only method that other nodes can forward. Every node has the records itself, and only the one
-     * that a client asks can count them towards its quota.
+     * The route of a read-only method that other nodes can forward. Reading records is excluded: every node can serve
+     * them itself, and only the node that a client has connected to can count them towards its quota.
      */
     Optional<Route<?, ?>> forwarded(String path) {
         return at(path).filter(route -> route.method().kind() == AdminMethod.Kind.READ

@@ -27,7 +27,10 @@ public final class TopicSummaries {
                 sizeBytes(backend, topic, elsewhere));
     }
 
-    /** A cluster that has grown since the topic was created has more replicas. */
+    /**
+     * The replication factor to report. It can exceed the requested one if the cluster has grown since the topic was
+     * created.
+     */
     private static int replicas(Partitions backend, TopicState topic) {
         return backend.replicas(topic.partition(0)) instanceof Outcome.Done<PartitionReplicas>(var found)
                 ? found.replicas().size()

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The files of the page for browsers, from the program itself. */
+/** Serves the static files of the web UI from the program's jar. */
 final class WebUiFiles {
 
     private static final String PREFIX = "/page/";
@@ -18,7 +18,10 @@ final class WebUiFiles {
             "css", "text/css; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** Only the page's own files run, it talks to this node only, and no other page can show it in a frame. */
+    /**
+     * The content security policy: only the web UI's own scripts run, they connect only to this node, and no other site
+     * can show the web UI in a frame.
+     */
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:;"
@@ -28,7 +31,7 @@ final class WebUiFiles {
 
     private WebUiFiles() {}
 
-    /** Whether a request is for the page. Its files have no content that needs a permission. */
+    /** Whether a request is for a file of the web UI. These files contain nothing that needs a permission. */
     static boolean serves(HttpExchange exchange) {
         return exchange.method().equals("GET")
                 && (exchange.path().equals("/") || exchange.path().startsWith(PREFIX));

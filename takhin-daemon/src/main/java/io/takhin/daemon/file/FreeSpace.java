@@ -15,7 +15,8 @@ public interface FreeSpace {
     static FreeSpace of(Path data) {
         return () -> {
             var directory = NodeVolumes.fullest(data);
-            // After an error it is 0. Only a FileStore has the cause, but finding one reads the table of all mounts.
+            // The value is also 0 after an error. Only a FileStore reports the cause, but finding one reads the table
+            // of all mounts, so that is done only now.
             long bytes = directory.getUsableSpace();
             return bytes > 0 ? bytes : Files.getFileStore(directory.toPath()).getUsableSpace();
         };

@@ -24,7 +24,10 @@ public final class OwnerOnly {
         }
     }
 
-    /** The launcher of the packages sets it: the first call of a system function takes a tenth of a second. */
+    /**
+     * Whether the umask is already set. The launcher of the packages sets it, because the first call of a system
+     * function from Java takes a tenth of a second.
+     */
     private static boolean isSet() throws IOException {
         return Files.exists(STATUS)
                 && Files.readString(STATUS).contains("\nUmask:\t%04o\n".formatted(GROUP_AND_OTHERS));

@@ -3,9 +3,10 @@ package io.takhin.daemon.memory;
 import java.util.Locale;
 
 /**
- * The kinds of data of clients and other nodes on the heap, each with its maximum percentage. The rest is for metadata,
- * connections and short-lived objects. Queued appends have no share: their bytes belong to requests, which are counted
- * until they are answered. Kinds that end with {@code STATE} are kept for hours or days, see {@link StateLimit}.
+ * The kinds of data that clients and other nodes can put on the heap, each with the percentage of the heap that it may
+ * use. The rest is for metadata, connections and short-lived objects. Queued appends have no share: their bytes belong
+ * to requests, which are counted until they are answered. Kinds that end with {@code STATE} are kept for hours or days,
+ * see {@link StateLimit}.
  */
 public enum MemoryShare {
     /** Requests of Kafka clients, from their first byte until they are answered. */

@@ -34,8 +34,8 @@ final class OffsetTimes {
         while (size > 0 && offsets[size - 1] > endOffset) {
             size--; // the partition was truncated
         }
-        // Of several samples with the same end offset, keep the first and the last: the last record before it was
-        // appended by the first, and the next one after the last.
+        // Of several samples with the same end offset, keep the first and the last. The record before that offset was
+        // appended before the first sample, and the record at that offset after the last.
         boolean seenTwice = size > 1 && offsets[size - 1] == endOffset && offsets[size - 2] == endOffset;
         if (seenTwice) {
             size--;

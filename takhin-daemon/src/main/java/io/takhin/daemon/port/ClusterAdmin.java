@@ -61,7 +61,7 @@ public interface ClusterAdmin {
     /** Starts or stops distributing replicas over the nodes. */
     ClusterBalance.Reply balance(ClusterBalance.Request request, Duration timeout);
 
-    /** Continues a data group that has lost its majority for good, with what one node has. */
+    /** Recovers a data group that has permanently lost its majority, from the replica of one surviving node. */
     ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout);
 
     /** Makes nodes write snapshots of what they have applied; failures are part of the reply. */

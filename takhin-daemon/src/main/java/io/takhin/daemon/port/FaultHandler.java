@@ -9,7 +9,7 @@ public interface FaultHandler {
     /** An I/O error: a log or the metadata accepts no more changes until the process is restarted. */
     void storageFailed(String what, Throwable cause);
 
-    /** A bug or an impossible state: the process must end, because its memory can't be trusted. */
+    /** A bug or an impossible state. The process must exit, because its memory can't be trusted. */
     void fatal(String what, Throwable cause);
 
     /**
@@ -32,8 +32,8 @@ public interface FaultHandler {
     }
 
     /**
-     * The log continues in a way that this release does not support. The node stops applying entries, closes its
-     * backend and only reports its health, with this reason.
+     * The log contains an entry of a newer feature level. The node stops applying entries, closes its backend and only
+     * reports its health, with this reason.
      */
     void unsupported(String reason);
 

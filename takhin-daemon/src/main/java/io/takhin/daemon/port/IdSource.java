@@ -8,7 +8,10 @@ public final class IdSource {
 
     private final SecureRandom random = new SecureRandom();
 
-    /** An id that is not reserved by Kafka (0 and 1), and whose text does not look like an option. */
+    /**
+     * Returns a random id that Kafka does not reserve (0 and 1), and whose text does not look like a command-line
+     * option.
+     */
     public TopicId draw() {
         while (true) {
             // Version 4, variant 2, like a UUID.

@@ -13,8 +13,8 @@ public interface Subscription extends AutoCloseable {
     void close();
 
     /**
-     * Waits for a result that depends on events: looks for it now and after each event. Empty at the deadline, in terms
-     * of {@link System#nanoTime}, or when the thread is interrupted. Blocks.
+     * Waits for a result that depends on events, by evaluating it now and after each event. Returns empty at the
+     * deadline, which is in terms of {@link System#nanoTime}, or when the thread is interrupted. Blocks.
      *
      * @param events registers a listener, for instance {@link ClusterState#onCluster}
      */

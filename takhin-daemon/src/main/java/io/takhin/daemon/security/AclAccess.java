@@ -54,8 +54,8 @@ public final class AclAccess implements AccessControl {
     }
 
     /**
-     * Sets whether the state may be older than the cluster's. Then one that does not enforce permissions permits
-     * clients only {@link Operation#DESCRIBE}, because the cluster may enforce them by now.
+     * Sets whether the state may be older than the cluster's. While it may, a state that does not enforce permissions
+     * allows clients only {@link Operation#DESCRIBE}, because the cluster may have started to enforce them.
      */
     public void outdated(boolean isOutdated) {
         outdated = isOutdated;

@@ -9,9 +9,9 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the events that clients can cause without an end. An event is logged at once, and its repetitions within a
- * period are logged at the end of the period, as one event with their number. Of one client and operation,
- * {@value #RESOURCES_MAX} resources within a period are events of their own; further ones count as one event.
+ * Limits the audit events that clients can cause any number of times. An event is logged at once. Its repetitions
+ * within a period are logged at the end of the period, as one event with their number. For one client and operation,
+ * the first {@value #RESOURCES_MAX} resources in a period are separate events, and all further ones count as one.
  * Thread-safe.
  */
 final class RepeatedEvents {
@@ -50,7 +50,10 @@ final class RepeatedEvents {
         }
     }
 
-    /** Counts an event; returns it, or the one that stands for it, if it is the first of its period. */
+    /**
+     * Counts an event. If it is the first of its kind in this period, returns the event to log: this one, or the one
+     * that stands for all further resources.
+     */
     private synchronized @Nullable Event counted(Event event) {
         var client = withResource(event, OTHERS);
         var counted = event;

@@ -94,7 +94,8 @@ public final class ScramPasswords implements PasswordKeys {
     }
 
     private static boolean hashMatches(Map<String, ScramKeys> keys, String password) {
-        // The same for all users, if they have both, so that it takes the same time.
+        // The same mechanism is checked for every user who has keys of both, so that the time reveals nothing about the
+        // user.
         var first = Collections.min(keys.entrySet(), Map.Entry.comparingByKey());
         var mechanism = ScramMechanism.forMechanismName(first.getKey());
         var formatter = formatter(mechanism);

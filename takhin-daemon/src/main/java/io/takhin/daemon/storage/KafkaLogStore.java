@@ -270,7 +270,7 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
         return maintenance;
     }
 
-    /** The damaged logs that nothing repairs, with the next step for users. */
+    /** The damaged logs that can't be repaired automatically, each with the next step for users. */
     public Map<PartitionId, String> damages() {
         return maintenance.damages();
     }

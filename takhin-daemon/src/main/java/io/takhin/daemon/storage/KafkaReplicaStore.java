@@ -167,7 +167,10 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
         return failures;
     }
 
-    /** Discards records written after the checkpoint that this process started from: they are replayed. */
+    /**
+     * Discards the records that were written after the snapshot that this process started from, because they are
+     * replayed.
+     */
     private void discard(TopicState topic, PartitionId partition) throws IOException {
         var directory = opener.directory(topic, partition);
         if (Files.exists(directory)) {

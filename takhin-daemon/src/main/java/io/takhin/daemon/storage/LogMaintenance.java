@@ -158,7 +158,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
         damages.remove(partition);
     }
 
-    /** The damaged logs that nothing repairs, with the next step for users. */
+    /** The damaged logs that can't be repaired automatically, each with the next step for users. */
     Map<PartitionId, String> damages() {
         return Map.copyOf(damages);
     }

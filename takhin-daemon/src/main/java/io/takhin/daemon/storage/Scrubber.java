@@ -68,7 +68,10 @@ final class Scrubber {
         return log;
     }
 
-    /** Verifies a part of a segment, and returns what that counts. Skips logs that are being compacted or truncated. */
+    /**
+     * Verifies a part of a segment, and returns the number of bytes to count against the rate limit. Skips logs that
+     * are being compacted or truncated.
+     */
     private int step(KafkaPartitionLog current, int bytes) {
         var lock = current.changes().maintenance();
         if (!lock.tryLock()) {

@@ -55,8 +55,8 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
     }
 
     /**
-     * Where the new node can send its token: the admin addresses, which are often reachable only on the node itself,
-     * and the Raft addresses.
+     * The addresses to which the new node can send its token: the members' admin addresses, which are often reachable
+     * only on their own machine, and their Raft addresses.
      */
     static List<String> addresses(ClusterView cluster) {
         return Stream.concat(

@@ -34,7 +34,7 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
             if (after.keysOf(user).equals(keys)) {
                 return reply(token, stored);
             }
-            // The password was changed meanwhile, and this token was not there yet to be ended with it.
+            // The password was changed concurrently. That revoked the user's tokens, but this one did not exist yet.
             call.change(backend.changeSecurity(new RevokeToken(token.id()), call.options(false)));
         }
         security.audit().loginFailed(address.getHostAddress(), "password of " + user);

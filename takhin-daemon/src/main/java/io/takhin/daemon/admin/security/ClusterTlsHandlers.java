@@ -103,7 +103,10 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
         return new NodeTlsRequire.Reply(Change.CHANGED);
     }
 
-    /** Retries until the deadline, because a node receives its certificate shortly after the authority was created. */
+    /**
+     * Waits until a member has its certificate, which it receives shortly after the CA was created. Retries until the
+     * deadline.
+     */
     private void requireCertificate(String id, String address, Authority authority, Call call) {
         var problem = problem(address, authority);
         while (!problem.isEmpty() && !call.left().isZero()) {

@@ -91,8 +91,9 @@ public final class UserHandlers {
     }
 
     /**
-     * Otherwise a stolen token would be enough to take over the user. A request that repeats the current password as
-     * the new one needs no other proof, and changes nothing.
+     * Requires the current password from users who change their own, because a stolen token would otherwise be enough
+     * to take over the user. A request that repeats the current password as the new one needs no other proof, and
+     * changes nothing.
      */
     private void requireCurrentPassword(
             String name, String password, @Nullable String current, Map<String, ScramKeys> keys, Call call) {

@@ -25,7 +25,7 @@ final class Contents {
 
     private final Optional<SchemaTexts> schemas;
 
-    /** For how long this reply may still wait for the schema registry. */
+    /** The remaining time that this reply may wait for the schema registry. */
     private long waitNs = TimeUnit.SECONDS.toNanos(2);
 
     Contents(Optional<SchemaTexts> schemas) {

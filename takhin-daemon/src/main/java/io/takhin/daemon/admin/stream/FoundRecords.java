@@ -26,7 +26,10 @@ import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one reply. Limits their number and size, and what is searched for them. Used by one thread. */
+/**
+ * Collects the records of one reply. Limits their number and size, and the number of bytes that are searched for them.
+ * Used by one thread.
+ */
 final class FoundRecords {
 
     @Limit(of = "Bytes that a request record.read searches, decompressed", value = "the next request continues there")

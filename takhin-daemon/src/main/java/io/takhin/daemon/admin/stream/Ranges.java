@@ -46,7 +46,7 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         var cursors = new ArrayList<Cursor>();
         for (int i = 0; i < ids.size(); i++) {
             long start = starts.get(i);
-            // An offset that the partition does not have yet might never be reached.
+            // An end offset beyond the partition's present end might never be reached.
             @Nullable
             Long end = ends == null ? null : Math.max(start, available.get(i).within(ends.get(i)));
             var range = new ConsumeMessage.Range(names.get(i), ids.get(i).partition(), start, end);

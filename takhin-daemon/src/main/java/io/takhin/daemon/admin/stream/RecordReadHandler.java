@@ -46,7 +46,10 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
 
     private static final int SEARCH_BYTES = 1 << 20;
 
-    /** A search reads a second's worth of the quota at a time, so that the user's other clients don't wait longer. */
+    /**
+     * A search reads only as much at a time as the quota allows in a second, so that it delays the user's other clients
+     * by no more than that.
+     */
     private static final int SEARCHES_PER_QUOTA = 10;
 
     private final AdminPorts ports;

@@ -45,7 +45,7 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         var topic = call.read(backend.topic(TopicSummaries.requireName(request.name()), call.left()));
         var offline = backend.offlineReplicas().stream()
                 .collect(Collectors.toMap(OfflineReplica::partition, OfflineReplica::reason));
-        // Leaders of partitions without a replica on this node are asked at the same time.
+        // The leaders of partitions without a replica on this node are queried concurrently.
         var asked = topic.partitions().map(backend::fetchStatus).toList();
         var statuses = asked.stream().map(call::outcome).toList();
         return new TopicDescription(

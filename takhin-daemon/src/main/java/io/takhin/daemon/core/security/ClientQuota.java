@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits on what clients can use of each node (KIP-13, KIP-124, KIP-599, KIP-612). A quota is for a user, a client id,
- * a user with a client id, or an address. Of the quotas of a client the most specific one applies.
+ * a user with a client id, or an address. If several quotas match a client, the most specific one applies.
  *
  * @param user the user's name; empty for users without their own quota; null for any user
  * @param clientId the client id; empty for those without their own quota; null for any

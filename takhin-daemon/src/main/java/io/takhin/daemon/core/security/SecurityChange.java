@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface SecurityChange {
 
     /**
-     * Sets and removes keys of a user. A user without keys is deleted. New keys end the user's tokens.
+     * Sets and removes keys of a user. A user without keys is deleted. New keys revoke the user's tokens.
      *
      * @param user the name
      * @param set keys by mechanism
@@ -52,7 +52,7 @@ public sealed interface SecurityChange {
     }
 
     /**
-     * Adds a token and removes expired ones. If its user has too many, it ends those that would expire first.
+     * Adds a token and removes expired ones. If its user then has too many, those that would expire first are revoked.
      *
      * @param id a random id
      * @param token the token without its secret

@@ -50,7 +50,9 @@ public final class SecurityMachine {
     /** Maximum length of the name of a user, and of each component of an ACL. */
     public static final int NAME_CHARS_MAX = 255;
 
-    /** Permissions of these would be those of clients without a login, or of all clients. */
+    /**
+     * Names that no user may have, because their permissions are those of clients without a login, or of all clients.
+     */
     private static final Set<String> RESERVED = Set.of("ANONYMOUS", Acl.ANY);
 
     /** Precedes the name of an operating system's user in the principal of a UNIX socket's client. */
@@ -159,7 +161,8 @@ public final class SecurityMachine {
         if (own >= USER_TOKENS_MAX) {
             end(tokens, user, own - USER_TOKENS_MAX + 1);
         } else if (tokens.size() >= TOKENS_MAX) {
-            // There are not more users than tokens, so that this one has two or more.
+            // There are fewer users than the maximum number of tokens, so the user with the most tokens has at least
+            // two.
             var most = Collections.max(numbers.entrySet(), Map.Entry.comparingByValue());
             end(tokens, own == most.getValue() ? user : most.getKey(), 1);
         }

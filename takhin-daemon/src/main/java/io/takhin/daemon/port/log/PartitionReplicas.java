@@ -26,8 +26,9 @@ public record PartitionReplicas(OptionalInt leader, int leaderEpoch, List<Intege
     }
 
     /**
-     * The replicas as reported to clients. With a placement all of them, in the order of its reassignment. Otherwise
-     * the nodes of the topic's assignment that have a replica, in its order; all if there is none of them.
+     * The replicas as reported to clients. If the data group has a placement, these are all its replicas, in the order
+     * of its reassignment. Otherwise they are the nodes of the topic's assignment that have a replica, in the order of
+     * the assignment, or all replicas if there is no such node.
      */
     public PartitionReplicas reported(TopicState topic, int partition, @Nullable DataGroupPlacement placement) {
         var named = placement != null

@@ -2,7 +2,9 @@ package io.takhin.daemon.port.log;
 
 import io.takhin.common.model.PartitionId;
 
-/** Keeps records that something else still needs from being deleted by retention. Thread-safe; does not block. */
+/**
+ * Keeps retention from deleting records that are still needed, for instance by a backup. Thread-safe; does not block.
+ */
 @FunctionalInterface
 public interface RetentionLimit {
 

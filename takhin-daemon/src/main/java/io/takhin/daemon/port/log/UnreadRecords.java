@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells whether a range of offsets has anything to read. Transaction markers and the records of aborted transactions
- * take offsets, but consumers never see them and may commit the offset before them.
+ * Determines whether a range of offsets has records that a consumer would see. Transaction markers and the records of
+ * aborted transactions occupy offsets, but consumers never see them and may commit the offset before them.
  */
 public final class UnreadRecords {
 

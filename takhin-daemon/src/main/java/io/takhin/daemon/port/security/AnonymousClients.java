@@ -39,7 +39,10 @@ public final class AnonymousClients {
         this.clock = clock;
     }
 
-    /** Records a request without a login. Called for each one, so the texts are made when somebody reads them. */
+    /**
+     * Records a request without a login. It is called for every such request, so the texts are built only when they are
+     * read.
+     */
     public synchronized void seen(boolean kafka, InetAddress address, String name) {
         var key = new Key(kafka, address, name.substring(0, Math.min(name.length(), NAME_CHARS_MAX)));
         lastSeen.remove(key);

@@ -82,7 +82,8 @@ final class CleaningRound {
                 clean(adjacent, timeMs, segment.baseOffset(), end);
                 adjacent.clear();
                 pass(segment);
-                // Before the deletion time of any tombstone, and too early to set one.
+                // This time is before the deletion time of every tombstone, and too early to set one, so all tombstones
+                // are retained.
                 timeMs = RecordBatch.NO_TIMESTAMP - log.config().deleteRetentionMs;
             } else {
                 adjacent.add(segment);

@@ -246,7 +246,8 @@ public final class Compactor {
         for (var log : logs) {
             var cleaned = cleanedUpTo.get(log.id());
             if (cleaned != null) {
-                // With another limit after a restart, tombstones that follow must replace what is excluded now.
+                // After a restart with a higher limit, the excluded segments will be cleaned. The tombstones after them
+                // must still exist then, to delete their keys.
                 present.put(log.id(), Math.min(cleaned, oversized.first(log.id())));
             }
         }

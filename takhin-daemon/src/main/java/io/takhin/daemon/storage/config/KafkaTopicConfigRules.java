@@ -44,8 +44,8 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
             .collect(Collectors.toUnmodifiableSet());
 
     /**
-     * Lists of replicas whose replication is throttled, which nodes don't do. Kafka would parse a list into objects of
-     * twenty times its size.
+     * The configs that list the replicas to throttle. Nodes ignore them, and Kafka would parse such a list into objects
+     * of twenty times its size.
      */
     private static final Set<String> UNUSED = Set.of(
             QuotaConfig.LEADER_REPLICATION_THROTTLED_REPLICAS_CONFIG,
@@ -259,7 +259,10 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         return config;
     }
 
-    /** Limits what a topic can cost: values that were accepted before, or come from the defaults, can be extreme. */
+    /**
+     * Clamps the configs that determine what a topic costs. Values that an earlier release accepted, or that come from
+     * the defaults, can be extreme.
+     */
     private static LogConfig limited(LogConfig config) {
         int interval = SEGMENT_BYTES_MIN / Math.max(1, config.maxIndexSize / INDEX_ENTRY_BYTES);
         if (config.fileDeleteDelayMs <= DELETE_DELAY_MS_MAX && config.indexInterval >= interval) {

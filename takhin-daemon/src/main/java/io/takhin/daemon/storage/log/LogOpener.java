@@ -95,7 +95,7 @@ public final class LogOpener {
         try {
             var config = rules.logConfig(topic.configs());
             var opened = load(directory, rules.withIndexBytes(topic.configs(), indexBytes(files)), lastRun, scheduler);
-            // They would add five gauges for each log to a global registry. takhin has metrics of its own.
+            // Kafka's metrics would add five gauges for each log to a global registry. takhin has metrics of its own.
             opened.log.removeLogMetrics();
             opened.log.updateConfig(config);
             return opened;

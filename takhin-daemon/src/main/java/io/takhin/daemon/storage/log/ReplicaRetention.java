@@ -70,9 +70,9 @@ final class ReplicaRetention {
     }
 
     /**
-     * The start offset after the deletion of the first segments that fulfil a condition. That is the name of the next
-     * segment, because the last batch of a segment may be damaged. The log may change meanwhile, so Kafka tells which
-     * segment is next.
+     * Returns the start offset after deleting the leading segments that fulfil a condition. It is taken from the name
+     * of the next segment, because the last batch of a segment may be damaged. The log may change concurrently, so the
+     * next segment is looked up in Kafka's log.
      */
     private static long startAfter(UnifiedLog log, Condition condition, long end) throws IOException {
         var next = new HashMap<LogSegment, Long>();

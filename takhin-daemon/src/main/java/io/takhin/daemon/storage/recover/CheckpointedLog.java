@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A log whose owner has a checkpoint and writes all later records again. After a kill, truncating it to the checkpoint
- * before Kafka opens it replaces a recovery, which would read unflushed segments and rebuild their indexes.
+ * Prepares the log of a replica whose data group has a snapshot and will replay all later records. After a crash, the
+ * log is truncated to the snapshot's end offset before Kafka opens it. That replaces Kafka's recovery, which would read
+ * the unflushed segments and rebuild their indexes.
  */
 public final class CheckpointedLog {
 
