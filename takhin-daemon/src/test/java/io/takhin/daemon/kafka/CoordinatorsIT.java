@@ -55,13 +55,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests real consumers and transactional producers with one node, including its restart. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class CoordinatorsIT {
 
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+
+    @Parameter
+    KafkaTestNode.Kind kind;
 
     @TempDir
     private Path data;
@@ -70,7 +78,7 @@ class CoordinatorsIT {
 
     @BeforeEach
     void start() throws Exception {
-        node = KafkaTestNode.start(data, 0);
+        node = KafkaTestNode.start(data, kind);
     }
 
     @AfterEach
@@ -136,7 +144,7 @@ class CoordinatorsIT {
 
         // When
         node.close();
-        node = KafkaTestNode.start(data, 0);
+        node = KafkaTestNode.start(data, kind);
 
         // Then
         try (var consumer = consumer("g", protocol)) {
@@ -168,7 +176,7 @@ class CoordinatorsIT {
 
         // When
         node.close();
-        node = KafkaTestNode.start(data, 0);
+        node = KafkaTestNode.start(data, kind);
 
         // Then
         try (var consumer = consumer("g", "classic")) {
@@ -187,7 +195,7 @@ class CoordinatorsIT {
         // When it is unreadable again, and deleted
         done(node.backend().append(offsets.partition(number), AppendRequest.fromCoordinator(batch.buffer())));
         node.close();
-        node = KafkaTestNode.start(data, 0);
+        node = KafkaTestNode.start(data, kind);
         try (var consumer = consumer("g", "classic")) {
             assertEquals(
                     3,
@@ -277,7 +285,7 @@ class CoordinatorsIT {
 
         // When
         node.close();
-        node = KafkaTestNode.start(data, 0);
+        node = KafkaTestNode.start(data, kind);
 
         // Then
         try (var consumer = consumer("g", "classic");

@@ -1,4 +1,6 @@
 package io.takhin.daemon.kafka;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -70,8 +72,11 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
 
 /** Checks that every advertised version of every API is answered, for existing and for missing resources. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 public class EveryVersionIT {
 
     /** APIs that everybody may call: clients need them to find the nodes, or they omit unauthorized resources. */
@@ -99,6 +104,9 @@ public class EveryVersionIT {
     private static final String KNOWN = "known";
     private static final String MISSING = "missing";
 
+    @Parameter
+    KafkaTestNode.Kind kind;
+
     @TempDir
     private Path data;
 
@@ -106,7 +114,7 @@ public class EveryVersionIT {
 
     @Test
     void answersEveryAdvertisedVersion() throws Exception {
-        try (var node = KafkaTestNode.start(data, 0);
+        try (var node = KafkaTestNode.start(data, kind);
                 var client = new RawClient(node.listener().port())) {
             // Given
             known = create(node);
@@ -128,7 +136,7 @@ public class EveryVersionIT {
 
     @Test
     void advertisesOnlyStableVersionsAndRejectsTopicIdsInOldMetadataRequests() throws Exception {
-        try (var node = KafkaTestNode.start(data, 0);
+        try (var node = KafkaTestNode.start(data, kind);
                 var client = new RawClient(node.listener().port())) {
             // Given
             known = create(node);
@@ -156,7 +164,7 @@ public class EveryVersionIT {
 
     @Test
     void rejectsAUserWithoutAclsInEveryVersionOfEveryApi() throws Exception {
-        try (var node = KafkaTestNode.start(data, 0);
+        try (var node = KafkaTestNode.start(data, kind);
                 var client = new RawClient(node.listener().port())) {
             // Given
             known = create(node);
@@ -184,7 +192,7 @@ public class EveryVersionIT {
 
     @Test
     void answersTheAllowedPartOfEachRequest() throws Exception {
-        try (var node = KafkaTestNode.start(data, 0);
+        try (var node = KafkaTestNode.start(data, kind);
                 var client = new RawClient(node.listener().port())) {
             // Given a user who may access some of the resources in each request
             known = create(node);

@@ -42,13 +42,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests Kafka's own clients with one node on real storage. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class KafkaClientsIT {
 
     private static final Duration POLL = Duration.ofMillis(100);
+
+    @Parameter
+    KafkaTestNode.Kind kind;
 
     @TempDir
     private Path data;
@@ -57,7 +65,7 @@ class KafkaClientsIT {
 
     @BeforeEach
     void start() throws Exception {
-        node = KafkaTestNode.start(data, 0);
+        node = KafkaTestNode.start(data, kind);
     }
 
     @AfterEach

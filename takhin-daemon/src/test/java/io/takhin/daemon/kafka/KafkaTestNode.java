@@ -2,12 +2,17 @@ package io.takhin.daemon.kafka;
 
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
+import io.takhin.common.net.NodeTls;
+import io.takhin.daemon.cluster.BackendStart;
+import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.direct.DirectBackend;
 import io.takhin.daemon.direct.DirectPorts;
 import io.takhin.daemon.direct.DirectSettings;
 import io.takhin.daemon.direct.FileCommandLog;
 import io.takhin.daemon.direct.FlushPolicy;
 import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.kafka.access.GuardedApis;
 import io.takhin.daemon.kafka.access.SecurityHandlers;
 import io.takhin.daemon.kafka.api.ApiRegistry;
@@ -20,17 +25,24 @@ import io.takhin.daemon.kafka.produce.ProducerIds;
 import io.takhin.daemon.kafka.txn.TxnSettings;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.ProducerLimit;
+import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
+import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.log.ClientAppends;
+import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.security.AclAccess;
 import io.takhin.daemon.security.AuditLog;
 import io.takhin.daemon.storage.KafkaLogStore;
+import io.takhin.daemon.storage.KafkaReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
+import io.takhin.raft.peer.PeerPort;
+import io.takhin.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,14 +50,24 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/**
- * A node without consensus that serves Kafka clients, on real storage. Can also run as a program: {@code DIRECTORY
- * PORT}.
- */
+/** A single node that serves Kafka clients, on real storage. Tests run once for each {@link Kind}. */
 public final class KafkaTestNode implements AutoCloseable {
 
-    private final DirectBackend backend;
+    /** The backend of the node. */
+    public enum Kind {
+        STANDALONE,
+        RAFT
+    }
+
+    /** The only voter's address in the directory; nothing connects to it. */
+    private static final String RAFT = "127.0.0.1:1";
+
+    private static final int DEFAULT_PARTITIONS = 4;
+
+    private final Backend backend;
     private final KafkaListeners listener;
     private final KafkaHandlers handlers;
     private final Coordinators coordinators;
@@ -53,7 +75,7 @@ public final class KafkaTestNode implements AutoCloseable {
     private final ApiRegistry registry;
 
     private KafkaTestNode(
-            DirectBackend backend,
+            Backend backend,
             KafkaListeners listener,
             KafkaHandlers handlers,
             Coordinators coordinators,
@@ -65,23 +87,15 @@ public final class KafkaTestNode implements AutoCloseable {
         this.coordinators = coordinators;
     }
 
-    /** Starts a node; port 0 for any free one. */
-    public static KafkaTestNode start(Path data, int port) throws IOException {
+    /** Starts a node on a free port, and waits until it is ready. */
+    public static KafkaTestNode start(Path data, Kind kind) throws IOException {
         var rules = new KafkaTopicConfigRules(Map.of());
-        var listener = KafkaListeners.bind(List.of(Plaintext.listener("127.0.0.1", port)), ListenerLimits.DEFAULT);
+        var listener = KafkaListeners.bind(List.of(Plaintext.listener("127.0.0.1", 0)), ListenerLimits.DEFAULT);
         var self = new ClusterView.Node(1, "", "127.0.0.1:" + listener.port(), "127.0.0.1:1", true, true);
-        var defaults = DirectSettings.of(() -> self);
-        var settings = new DirectSettings(
-                defaults.self(),
-                "",
-                4,
-                FlushPolicy.Interval.DEFAULT,
-                defaults.reserveBytes(),
-                defaults.appendWorkers(),
-                defaults.readWorkers(),
-                defaults.queues(),
-                defaults.checkpointCommands());
-        var backend = DirectBackend.open(settings, ports(data, rules), (done, total) -> {});
+        var backend = switch (kind) {
+            case STANDALONE -> standalone(data, rules, self);
+            case RAFT -> raft(data, rules, self);
+        };
         var kafka = new KafkaSettings(true, 55 << 20, 1000, 2000, 10_000, data.resolve("logs"), Map.of("node.id", "1"));
         var producerIds = new ProducerIds(backend);
         var nodes = new NodeRequests(backend);
@@ -118,6 +132,60 @@ public final class KafkaTestNode implements AutoCloseable {
         var _ = backend.onMetadata(image -> access.update(image.security()));
         listener.start(new ApiRegistry(new GuardedApis(access, audit, backend::metadata).guard(all)));
         return new KafkaTestNode(backend, listener, handlers, coordinators, registry);
+    }
+
+    private static Backend standalone(Path data, KafkaTopicConfigRules rules, ClusterView.Node self)
+            throws IOException {
+        var defaults = DirectSettings.of(() -> self);
+        var settings = new DirectSettings(
+                defaults.self(),
+                "",
+                DEFAULT_PARTITIONS,
+                FlushPolicy.Interval.DEFAULT,
+                defaults.reserveBytes(),
+                defaults.appendWorkers(),
+                defaults.readWorkers(),
+                defaults.queues(),
+                defaults.checkpointCommands());
+        return DirectBackend.open(settings, ports(data, rules), (_, _) -> {});
+    }
+
+    private static Backend raft(Path data, KafkaTopicConfigRules rules, ClusterView.Node self) throws IOException {
+        var options = new RaftOptions(
+                1,
+                "127.0.0.1:" + FreePorts.next(),
+                RAFT,
+                "dGFraGluLXRlc3QtY2x1cw",
+                1,
+                Map.of(1, RAFT),
+                data,
+                1,
+                DEFAULT_PARTITIONS,
+                RaftOptions.Tuning.DEFAULT,
+                NodeTls.NONE);
+        var ports = new RaftPorts(
+                ChronicleMetadataStore.open(data.resolve("meta")),
+                new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), rules),
+                rules,
+                new Loud(),
+                Clock.systemUTC(),
+                () -> self,
+                () -> NodeCondition.GOOD,
+                new FreeSpaceGuard(() -> Long.MAX_VALUE, 0),
+                PartitionCapacity.UNKNOWN,
+                new StateLimit("producer-state", 1 << 30),
+                RetentionLimit.NONE,
+                "test");
+        var backend = BackendStart.open(options, ports, new PeerPort(options.listenAddress()), (_, _) -> {});
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (!backend.cluster().ready()) {
+            if (System.nanoTime() - deadline > 0) {
+                backend.close();
+                throw new AssertionError("timed out after 1m waiting for the node to become ready");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+        return backend;
     }
 
     private static DirectPorts ports(Path data, KafkaTopicConfigRules rules) throws IOException {
@@ -184,7 +252,7 @@ public final class KafkaTestNode implements AutoCloseable {
     }
 
     /** Its backend. */
-    public DirectBackend backend() {
+    public Backend backend() {
         return backend;
     }
 
@@ -194,10 +262,5 @@ public final class KafkaTestNode implements AutoCloseable {
         handlers.close();
         coordinators.close();
         backend.close();
-    }
-
-    public static void main(String[] args) throws IOException {
-        var node = start(Path.of(args[0]), Integer.parseInt(args[1]));
-        System.out.println("serving on " + node.bootstrap());
     }
 }

@@ -36,6 +36,9 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Handles well-formed requests of every API and version whose values make no sense together: each must have a response
@@ -43,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dtakhin.fuzz.seed=S} the seed.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class RandomRequestsTest {
 
     private static final int EACH_DEFAULT = 10;
@@ -51,6 +56,9 @@ class RandomRequestsTest {
     private static final String[] TEXTS = {
         "t", "t", "u", "g", "1", "", "range", "consumer", "retention.ms", "ä/\u0000 *"
     };
+
+    @Parameter
+    KafkaTestNode.Kind kind;
 
     @TempDir
     private Path data;
@@ -61,7 +69,7 @@ class RandomRequestsTest {
 
     @Test
     void answersEveryWellFormedRequestWithoutAnInternalError() throws Exception {
-        try (var node = KafkaTestNode.start(data, 0);
+        try (var node = KafkaTestNode.start(data, kind);
                 var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
             // Given a topic, a consumer group and their names among the values
             var served = node.registry().versions().stream()

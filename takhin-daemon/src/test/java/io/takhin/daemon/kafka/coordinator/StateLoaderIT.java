@@ -35,12 +35,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Loads of one partition never overlap, and the runtime gets the result of each before the next one starts. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class StateLoaderIT {
 
     private static final TopicPartition NAME = new TopicPartition("state", 0);
     private static final Deserializer<String> TEXT = (_, value) -> String.valueOf(value.remaining());
+
+    @Parameter
+    KafkaTestNode.Kind kind;
 
     @TempDir
     private Path directory;
@@ -54,7 +62,7 @@ class StateLoaderIT {
 
     @BeforeEach
     void start() throws Exception {
-        node = KafkaTestNode.start(directory, 0);
+        node = KafkaTestNode.start(directory, kind);
         topic = new CoordinatorTopic(node.backend(), new KafkaTopicConfigRules(Map.of()), NAME.topic(), 2, Map.of());
         assertInstanceOf(Outcome.Done.class, topic.ensure().get(20, TimeUnit.SECONDS));
         var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[4], new byte[2]));

@@ -21,18 +21,26 @@ import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how rejections of a coordinator's log are reported to Kafka's runtime. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class StateLogsIT {
 
     private static final TopicPartition NAME = new TopicPartition("__consumer_offsets", 0);
+
+    @Parameter
+    KafkaTestNode.Kind kind;
 
     @TempDir
     private Path directory;
 
     @Test
     void rejectsDeletingRecordsOfACompactedTopic() throws Exception {
-        try (var node = KafkaTestNode.start(directory, 0)) {
+        try (var node = KafkaTestNode.start(directory, kind)) {
             // Given
             var topic = new CoordinatorTopic(
                     node.backend(), new KafkaTopicConfigRules(Map.of()), NAME.topic(), 1, Map.of());

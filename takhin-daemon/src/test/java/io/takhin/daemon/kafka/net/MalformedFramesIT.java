@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Sends malformed frames while a producer and a consumer continue: random bytes, valid headers with random bodies, and
@@ -35,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dtakhin.fuzz.frames=N} sets the number of frames, {@code -Dtakhin.fuzz.seed=S} the seed.
  */
 @Tag("long")
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class MalformedFramesIT {
 
     private static final int FRAMES_DEFAULT = 2000;
@@ -47,6 +52,9 @@ class MalformedFramesIT {
      */
     private static final long HEAP_GROWTH_BYTES_MAX = 64 << 20;
 
+    @Parameter
+    KafkaTestNode.Kind kind;
+
     @TempDir
     private Path data;
 
@@ -57,7 +65,7 @@ class MalformedFramesIT {
         long seed = Long.getLong("takhin.fuzz.seed", 20_261_122);
         int frames = Integer.getInteger("takhin.fuzz.frames", FRAMES_DEFAULT);
         var random = new Random(seed);
-        try (var node = KafkaTestNode.start(data, 0);
+        try (var node = KafkaTestNode.start(data, kind);
                 var bystander = new RawClient(node.listener().port())) {
             long memoryFree = node.listener().requestMemoryFree();
             var served = node.registry().versions().stream()
