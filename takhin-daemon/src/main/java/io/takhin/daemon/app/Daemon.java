@@ -220,7 +220,7 @@ final class Daemon implements AutoCloseable {
             }
             var opened = withConsensus
                     ? consensus.open(directory.path(), progress::opened)
-                    : new DirectBootstrap(configuration, rules, faults, memory, this::self)
+                    : new DirectBootstrap(configuration, rules, faults, memory, this::self, backup::deletable)
                             .open(directory.path(), progress::opened);
             backend.open(opened);
             security.follow(opened, kafka.listeners()::closeInvalidLogins);

@@ -9,16 +9,17 @@ import io.takhin.daemon.direct.DirectPorts;
 import io.takhin.daemon.direct.DirectSettings;
 import io.takhin.daemon.direct.FileCommandLog;
 import io.takhin.daemon.direct.FlushPolicy;
+import io.takhin.daemon.direct.ProducerSnapshot;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.MemoryShare;
-import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.log.LogStore;
-import io.takhin.daemon.storage.KafkaLogStore;
+import io.takhin.daemon.port.log.RetentionLimit;
+import io.takhin.daemon.storage.KafkaReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,8 @@ record DirectBootstrap(
         KafkaTopicConfigRules rules,
         NodeFaults faults,
         MemoryBudget memory,
-        Supplier<ClusterView.Node> self) {
+        Supplier<ClusterView.Node> self,
+        RetentionLimit retention) {
 
     /**
      * Opens the content of a data directory.
@@ -44,10 +46,7 @@ record DirectBootstrap(
         var meta = data.resolve("meta");
         var commands = FileCommandLog.open(commands(data));
         var store = ChronicleMetadataStore.open(meta);
-        var logs = new KafkaLogStore(
-                LogOptions.of(configuration, data.resolve("logs"), memory),
-                rules,
-                new ProducerLimit(memory.limit(MemoryShare.PRODUCER_STATE)));
+        var logs = new KafkaReplicaStore(LogOptions.of(configuration, data.resolve("logs"), memory), rules);
         var ports = new DirectPorts(
                 logs,
                 rules,
@@ -56,7 +55,10 @@ record DirectBootstrap(
                 FreeSpace.of(data),
                 faults,
                 Clock.systemUTC(),
-                ProcessLimits.read().partitions(Runtime.getRuntime().maxMemory()));
+                ProcessLimits.read().partitions(Runtime.getRuntime().maxMemory()),
+                ProducerSnapshot.in(data),
+                memory.limit(MemoryShare.PRODUCER_STATE),
+                retention);
         faults.watchLogs(logs);
         return DirectBackend.open(settings(), ports, progress);
     }
@@ -102,6 +104,7 @@ record DirectBootstrap(
                         limits.appendQueueLength(),
                         limits.appendQueueBytes().bytes(),
                         limits.readQueueLength()),
-                usual.checkpointCommands());
+                usual.checkpointCommands(),
+                new DirectSettings.Expiry(storage.retentionCheckInterval(), storage.producerIdExpiry()));
     }
 }

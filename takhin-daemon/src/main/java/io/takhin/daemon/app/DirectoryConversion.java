@@ -15,6 +15,7 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.direct.CommandReplay;
 import io.takhin.daemon.direct.FileCommandLog;
+import io.takhin.daemon.direct.ProducerSnapshot;
 import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.storage.KafkaReplicaStore;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -98,13 +99,10 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         var image = image(DirectBootstrap.commands(data), wanted);
         int id = configuration.node().id();
         var ids = new RaftGroupIds(image.clusterId(), image.dataGroups());
-        var store = new KafkaReplicaStore(
-                StorageOptions.in(data.resolve("logs")),
-                LogOptions.rules(configuration),
-                configuration.storage().producerIdExpiry());
+        var store = new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), LogOptions.rules(configuration));
         try (store) {
             store.open(image.topics(), (_, _) -> {});
-            var producers = recover(store);
+            var producers = recover(store, image.featureLevel());
             reached.accept(Step.LOGS_RECOVERED);
             InitialSnapshots.write(data, ids, TERM, image, new Replicas(store), producers);
             reached.accept(Step.SNAPSHOTS_WRITTEN);
@@ -118,22 +116,23 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         return new Converted(image.clusterId(), image.topics().size());
     }
 
-    /** Deletes the command log, which a cluster does not use. */
+    /** Deletes the command log and the snapshot of the producers, which a cluster does not use. */
     void finish() throws IOException {
+        DurableFiles.delete(ProducerSnapshot.in(data).file());
         DurableFiles.deleteTree(DirectBootstrap.commands(data));
         reached.accept(Step.COMMANDS_DELETED);
     }
 
-    private static Map<PartitionId, Producers> recover(KafkaReplicaStore store) throws IOException {
-        long nowMs = System.currentTimeMillis();
-        var producers = new HashMap<PartitionId, Producers>();
+    private Map<PartitionId, Producers> recover(KafkaReplicaStore store, int featureLevel) throws IOException {
         for (var partition : store.partitions()) {
-            store.log(partition).orElseThrow().flush();
-            var known = store.producers(partition, nowMs);
-            if (!known.byId().isEmpty()) {
-                producers.put(partition, known);
-            }
+            var log = store.log(partition).orElseThrow();
+            log.flush();
+            log.advanceHighWatermark(log.endOffset());
         }
+        var producers = new HashMap<PartitionId, Producers>();
+        ProducerSnapshot.in(data)
+                .recover(store, featureLevel, configuration.storage().producerIdExpiry(), System.currentTimeMillis())
+                .forEach((partition, state) -> producers.put(partition, state.producers()));
         return producers;
     }
 

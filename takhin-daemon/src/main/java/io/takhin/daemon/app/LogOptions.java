@@ -23,9 +23,7 @@ final class LogOptions {
                 logs,
                 StorageOptions.in(logs).openThreads(),
                 storage.checkpointInterval(),
-                storage.retentionCheckInterval(),
                 storage.cleanerInterval(),
-                storage.producerIdExpiry(),
                 storage.maxTransactionTimeout(),
                 storage.cleanerBuffer().bytesInt(),
                 memory.grant(

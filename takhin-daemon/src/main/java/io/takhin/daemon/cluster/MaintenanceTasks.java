@@ -10,7 +10,6 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.Subscription;
-import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
@@ -114,33 +113,14 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     }
 
     private void retain(DataGroupMember group) {
-        long now = clock.millis();
-        var starts = group.machine()
-                .image()
-                .partitions()
-                .flatMap(id -> groups.replicas().online(id).stream())
-                .filter(log -> startAt(log, now) > log.startOffset())
-                .map(log -> new DataCommand.Start(log.id().topicId(), log.id().partition(), startAt(log, now)))
-                .toList();
-        if (!starts.isEmpty()) {
-            propose(group, new DataCommand.Retain(starts));
-        }
-    }
-
-    private long startAt(ReplicaLog log, long now) {
-        return Math.min(log.retentionPoint(now), retention.before(log.id()));
+        var logs = group.machine().image().partitions().flatMap(id -> groups.replicas().online(id).stream());
+        retention.expired(logs, clock.millis()).ifPresent(command -> propose(group, command));
     }
 
     private void forget(DataGroupMember group) {
-        var image = group.machine().image();
-        long before = clock.millis()
-                - groups.producers()
-                        .expiry(image, options.tuning().producerExpiry())
-                        .toMillis();
-        boolean any = image.partitions().anyMatch(id -> image.producers(id).anySilentSince(before));
-        if (any) {
-            propose(group, new DataCommand.ForgetProducers(before));
-        }
+        groups.producers()
+                .expired(group.machine().image(), options.tuning().producerExpiry(), clock.millis())
+                .ifPresent(command -> propose(group, command));
     }
 
     /** Waits for each command, so that the next run sees its effect. One that fails is proposed again then. */

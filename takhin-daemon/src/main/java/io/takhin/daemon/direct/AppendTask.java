@@ -3,6 +3,7 @@ package io.takhin.daemon.direct;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.log.AppendRequest;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,8 +16,11 @@ sealed interface AppendTask {
             implements AppendTask {}
 
     /** Advances the start offset. */
-    record Trim(DirectPartition partition, long beforeOffset, CompletableFuture<Outcome<Long>> answer)
+    record Trim(DirectPartition partition, long beforeOffset, boolean dryRun, CompletableFuture<Outcome<Long>> answer)
             implements AppendTask {}
+
+    /** Applies a command of {@link DataMaintenance}. */
+    record Command(DataCommand command, CompletableFuture<Void> applied) implements AppendTask {}
 
     /** Completes once all earlier tasks are done. */
     record Barrier(CompletableFuture<Void> reached) implements AppendTask {}
@@ -29,6 +33,7 @@ sealed interface AppendTask {
         switch (this) {
             case Append append -> append.answer().complete(new Outcome.Rejected<>(rejection));
             case Trim trim -> trim.answer().complete(new Outcome.Rejected<>(rejection));
+            case Command command -> command.applied().complete(null);
             case Barrier barrier -> barrier.reached().complete(null);
             case Stop() -> {
                 // No caller waits for the result.
@@ -41,6 +46,7 @@ sealed interface AppendTask {
         switch (this) {
             case Append append -> append.answer().completeExceptionally(fault);
             case Trim trim -> trim.answer().completeExceptionally(fault);
+            case Command command -> command.applied().completeExceptionally(fault);
             case Barrier barrier -> barrier.reached().completeExceptionally(fault);
             case Stop() -> {
                 // No caller waits for the result.

@@ -24,12 +24,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class AppendWorker {
 
-    /** The leader epoch never changes without consensus. */
-    static final int LEADER_EPOCH = 0;
-
     private static final int BATCH_TASKS_MAX = 512;
 
     private final BlockingQueue<AppendTask> queue;
+    private final WorkerState state;
     private final BytePool queued;
     private final FreeSpaceGuard space;
     private final FaultHandler faults;
@@ -43,13 +41,24 @@ final class AppendWorker {
 
     /** Creates a worker without starting it. */
     AppendWorker(
-            int number, int queueMax, BytePool queued, FreeSpaceGuard space, FaultHandler faults, FlushMode flushing) {
+            int number,
+            WorkerState state,
+            int queueMax,
+            BytePool queued,
+            FreeSpaceGuard space,
+            FaultHandler faults,
+            FlushMode flushing) {
         this.queue = new ArrayBlockingQueue<>(queueMax);
+        this.state = state;
         this.queued = queued;
         this.space = space;
         this.faults = faults;
         this.flushing = flushing;
         this.thread = Thread.ofPlatform().name("takhin-append-" + number).unstarted(this::run);
+    }
+
+    WorkerState state() {
+        return state;
     }
 
     void start() {
@@ -103,7 +112,15 @@ final class AppendWorker {
         for (var work : batch) {
             switch (work) {
                 case AppendTask.Append append -> append(append);
-                case AppendTask.Trim trim -> trim(trim);
+                case AppendTask.Trim trim -> {
+                    // The start offset can't pass the high watermark.
+                    acknowledge();
+                    trim(trim);
+                }
+                case AppendTask.Command(var command, var applied) -> {
+                    state.apply(command).forEach(DirectPartition::signal);
+                    applied.complete(null);
+                }
                 case AppendTask.Barrier(var reached) -> {
                     acknowledge();
                     reached.complete(null);
@@ -123,8 +140,7 @@ final class AppendWorker {
             return;
         }
         try {
-            var request = append.request();
-            switch (partition.log().append(request.batches(), request.origin(), LEADER_EPOCH)) {
+            switch (state.append(partition, append.request())) {
                 case Outcome.Done<Appended>(var appended) -> appended(append, appended);
                 case Outcome.Rejected<Appended> rejected -> answer(append, rejected);
                 case Outcome.Unknown<Appended> unknown -> answer(append, unknown);
@@ -168,9 +184,8 @@ final class AppendWorker {
             return;
         }
         try {
-            long before = trim.beforeOffset() == -1 ? partition.log().highWatermark() : trim.beforeOffset();
-            trim.answer().complete(partition.log().trim(before));
-            changed.add(partition);
+            trim.answer().complete(state.trim(partition, trim.beforeOffset(), trim.dryRun()));
+            partition.signal();
         } catch (IOException e) {
             failed(partition, e);
             trim.answer().complete(unknown(partition, e));

@@ -4,30 +4,62 @@ import io.takhin.common.net.BytePool;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.file.FreeSpaceGuard;
-import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.log.AppendRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 
 /** The append threads. Each partition is permanently assigned to one of them. */
 final class AppendWorkers {
 
     private static final Duration QUIESCE_MAX = Duration.ofSeconds(30);
 
-    private final List<AppendWorker> workers;
+    private final List<AppendWorker> workers = new CopyOnWriteArrayList<>();
+    private final ProducerMemory memory;
     private final BytePool queued;
 
-    AppendWorkers(DirectSettings settings, FreeSpaceGuard space, FaultHandler faults, FlushMode flushing) {
+    AppendWorkers(
+            DirectSettings settings,
+            DirectPorts ports,
+            ServedPartitions partitions,
+            FreeSpaceGuard space,
+            FlushMode flushing) {
+        this.memory = new ProducerMemory(ports.producerState(), this::images);
         this.queued = new BytePool("append-queue", settings.queues().appendBytesMax());
-        this.workers = IntStream.range(0, settings.appendWorkers())
-                .mapToObj(number ->
-                        new AppendWorker(number, settings.queues().appendsMax(), queued, space, faults, flushing))
-                .toList();
+        for (int number = 0; number < settings.appendWorkers(); number++) {
+            var state = new WorkerState(ports, partitions, memory);
+            workers.add(new AppendWorker(
+                    number, state, settings.queues().appendsMax(), queued, space, ports.faults(), flushing));
+        }
+    }
+
+    /** Sets the state of a partition before {@link #start}. */
+    void restore(DirectPartition partition, PartitionState state) {
+        workerOf(partition).state().restore(partition, state);
+    }
+
+    ProducerMemory memory() {
+        return memory;
+    }
+
+    /** The newest state of each worker. Thread-safe. */
+    List<DataGroupImage> images() {
+        return workers.stream().map(worker -> worker.state().image()).toList();
+    }
+
+    /** The producers that a partition remembers. Thread-safe. */
+    Producers producers(DirectPartition partition) {
+        return workerOf(partition).state().image().producers(partition.id());
     }
 
     void start() {
@@ -54,8 +86,8 @@ final class AppendWorkers {
         return work.answer();
     }
 
-    CompletableFuture<Outcome<Long>> trim(DirectPartition partition, long beforeOffset) {
-        var work = new AppendTask.Trim(partition, beforeOffset, new CompletableFuture<>());
+    CompletableFuture<Outcome<Long>> trim(DirectPartition partition, long beforeOffset, boolean dryRun) {
+        var work = new AppendTask.Trim(partition, beforeOffset, dryRun, new CompletableFuture<>());
         return workerOf(partition).offer(work)
                 ? work.answer()
                 : answered(Reason.OVERLOADED, "too many queued appends; try again");
@@ -63,15 +95,24 @@ final class AppendWorkers {
 
     /** Waits until all previously submitted tasks are done. */
     void quiesce() {
+        runOnAll(AppendTask.Barrier::new);
+    }
+
+    /** Applies a command on every worker, and waits for that. */
+    void apply(DataCommand command) {
+        runOnAll(applied -> new AppendTask.Command(command, applied));
+    }
+
+    private void runOnAll(Function<CompletableFuture<Void>, AppendTask> task) {
         var barriers = new ArrayList<CompletableFuture<Void>>();
         try {
             for (var worker : workers) {
-                var barrier = new AppendTask.Barrier(new CompletableFuture<>());
-                if (!worker.put(barrier, QUIESCE_MAX)) {
+                var done = new CompletableFuture<Void>();
+                if (!worker.put(task.apply(done), QUIESCE_MAX)) {
                     throw new IllegalStateException(
                             "timed out after " + QUIESCE_MAX + " waiting for an append thread to accept a task");
                 }
-                barriers.add(barrier.reached());
+                barriers.add(done);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

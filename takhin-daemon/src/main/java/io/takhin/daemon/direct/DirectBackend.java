@@ -8,8 +8,11 @@ import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.file.FreeSpaceGuard;
@@ -45,6 +48,8 @@ import java.util.function.Function;
 /**
  * The backend of a single node without consensus. One thread owns the metadata ({@link MetadataWorker}), each partition
  * belongs to one of a few append threads ({@link AppendWorker}), and a few threads serve reads ({@link LogReaders}).
+ * The decisions are those of a cluster: {@link MetadataMachine} makes them for the metadata, and {@link DataMachine}
+ * for records and producers.
  */
 public final class DirectBackend implements Backend {
 
@@ -100,6 +105,7 @@ public final class DirectBackend implements Backend {
             backend.partitions.serve(topic);
         }
         backend.publishRecovered();
+        backend.recoverProducers();
         backend.space.check();
         backend.threads.start();
         return backend;
@@ -118,6 +124,17 @@ public final class DirectBackend implements Backend {
                 log.advanceHighWatermark(log.endOffset());
             }
         }
+    }
+
+    private void recoverProducers() {
+        ports.producers()
+                .recover(
+                        ports.logs(),
+                        metadata().featureLevel(),
+                        settings.expiry().producers(),
+                        ports.clock().millis())
+                .forEach((id, state) ->
+                        threads.workers.restore(partitions.find(id).orElseThrow(), state));
     }
 
     @Override
@@ -198,16 +215,13 @@ public final class DirectBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<Long>> trim(PartitionId partition, long beforeOffset, ChangeOptions options) {
-        return withPartition(partition, found -> {
-            var topic = metadata().topic(partition.topicId());
-            var problem = topic.flatMap(state -> TrimRules.problem(state, found.log(), beforeOffset, ports.rules()));
-            if (problem.isPresent()) {
-                return refused(problem.get());
-            }
-            return options.dryRun()
-                    ? CompletableFuture.completedFuture(Outcome.done(TrimRules.startAfter(found.log(), beforeOffset)))
-                    : threads.trim(found, beforeOffset, options);
-        });
+        return withPartition(
+                partition,
+                found -> metadata()
+                        .topic(partition.topicId())
+                        .flatMap(ports.rules()::trimRefusal)
+                        .map(DirectBackend::<Long>refused)
+                        .orElseGet(() -> threads.trim(found, beforeOffset, options)));
     }
 
     @Override
@@ -217,7 +231,12 @@ public final class DirectBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<List<ActiveProducer>>> producers(PartitionId partition) {
-        return withPartition(partition, threads.reads::producers);
+        return withPartition(partition, found -> threads.reads.producers(found, threads.workers.producers(found)));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<List<ActiveProducer>>> transactionalProducers(PartitionId partition) {
+        return withPartition(partition, found -> threads.reads.producers(found, Producers.NONE));
     }
 
     @Override
@@ -228,7 +247,7 @@ public final class DirectBackend implements Backend {
                 .map(DirectPartition::log)
                 .map(log -> Outcome.done(new PartitionStatus(
                         OptionalInt.of(self),
-                        AppendWorker.LEADER_EPOCH,
+                        WorkerState.LEADER_EPOCH,
                         List.of(self),
                         List.of(self),
                         log.startOffset(),

@@ -2,8 +2,9 @@ package io.takhin.daemon.direct;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Subscription;
-import io.takhin.daemon.port.log.PartitionLog;
+import io.takhin.daemon.port.log.ReplicaLog;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectPartition {
 
-    private final PartitionLog log;
+    private final TopicState topic;
+    private final ReplicaLog log;
     private final Map<Object, Runnable> signals = new ConcurrentHashMap<>();
     private final AtomicBoolean dirty = new AtomicBoolean();
     private final AtomicBoolean readFailed = new AtomicBoolean();
     private final AtomicReference<@Nullable Rejection> refusal = new AtomicReference<>();
     private volatile boolean deleted;
 
-    DirectPartition(PartitionLog log) {
+    DirectPartition(TopicState topic, ReplicaLog log) {
+        this.topic = topic;
         this.log = log;
     }
 
@@ -36,7 +39,12 @@ final class DirectPartition {
         return log.id();
     }
 
-    PartitionLog log() {
+    /** The topic as it was when this partition was added or opened. */
+    TopicState topic() {
+        return topic;
+    }
+
+    ReplicaLog log() {
         return log;
     }
 

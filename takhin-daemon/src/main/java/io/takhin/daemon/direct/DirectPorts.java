@@ -1,9 +1,11 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.PartitionCapacity;
-import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.port.metadata.CommandLog;
 import io.takhin.daemon.port.metadata.MetadataStore;
@@ -19,13 +21,19 @@ import java.time.Clock;
  * @param faults receives failures
  * @param clock the wall clock, for creation times
  * @param capacity the number of partitions that this process can host
+ * @param producers keeps the state of producers across restarts
+ * @param producerState the limit on the memory of that state
+ * @param retention the records that retention must not delete yet
  */
 public record DirectPorts(
-        LogStore logs,
+        ReplicaStore logs,
         TopicConfigRules rules,
         MetadataStore store,
         CommandLog commands,
         FreeSpace disk,
         FaultHandler faults,
         Clock clock,
-        PartitionCapacity capacity) {}
+        PartitionCapacity capacity,
+        ProducerSnapshot producers,
+        StateLimit producerState,
+        RetentionLimit retention) {}

@@ -1,6 +1,7 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.port.ClusterView;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param readWorkers number of read threads, 1 or more
  * @param queues limits of the queues
  * @param checkpointCommands number of commands between checkpoints, 1 or more
+ * @param expiry when records and producers expire
  */
 public record DirectSettings(
         Supplier<ClusterView.Node> self,
@@ -25,7 +27,8 @@ public record DirectSettings(
         int appendWorkers,
         int readWorkers,
         Queues queues,
-        int checkpointCommands) {
+        int checkpointCommands,
+        Expiry expiry) {
 
     private static final long RESERVE_BYTES = 256L << 20;
     private static final int WORKERS_MAX = 8;
@@ -48,6 +51,18 @@ public record DirectSettings(
         public static final Queues DEFAULT = new Queues(20_000, 100_000, 256L << 20, 10_000);
     }
 
+    /**
+     * When records and producers expire.
+     *
+     * @param checkInterval how often expired ones are looked for
+     * @param producers how long idle producers are remembered
+     */
+    public record Expiry(Duration checkInterval, Duration producers) {
+
+        /** A check every minute; producers are remembered for a day. */
+        public static final Expiry DEFAULT = new Expiry(Duration.ofMinutes(1), Duration.ofDays(1));
+    }
+
     /** Defaults for this machine: one worker of each kind for each processor, 2 to 8. */
     public static DirectSettings of(Supplier<ClusterView.Node> self) {
         int workers = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, WORKERS_MAX);
@@ -60,6 +75,7 @@ public record DirectSettings(
                 workers,
                 workers,
                 Queues.DEFAULT,
-                CHECKPOINT_COMMANDS);
+                CHECKPOINT_COMMANDS,
+                Expiry.DEFAULT);
     }
 }

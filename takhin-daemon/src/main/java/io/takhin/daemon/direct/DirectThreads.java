@@ -27,13 +27,15 @@ final class DirectThreads {
     final GroupCommit commit;
     private final MetadataWorker changes;
     final LogReaders reads;
+    private final DataMaintenance maintenance;
     private final ScheduledThreadPoolExecutor timer;
 
     DirectThreads(DirectSettings settings, DirectPorts ports, ServedPartitions partitions, FreeSpaceGuard space) {
         this.ports = ports;
         this.space = space;
         this.flushing = FlushMode.of(settings.flush(), ports.faults());
-        this.workers = new AppendWorkers(settings, space, ports.faults(), flushing);
+        this.workers = new AppendWorkers(settings, ports, partitions, space, flushing);
+        this.maintenance = new DataMaintenance(settings, ports, workers);
         this.commit = new GroupCommit(ports, partitions, workers::quiesce, settings.checkpointCommands());
         this.changes = new MetadataWorker(
                 settings.queues().changesMax(),
@@ -50,6 +52,7 @@ final class DirectThreads {
     }
 
     void start() {
+        maintenance.start();
         flushing.start();
         workers.start();
         changes.start();
@@ -70,7 +73,7 @@ final class DirectThreads {
 
     /** Passes a trim to the partition's append worker. Answered within the timeout. */
     CompletableFuture<Outcome<Long>> trim(DirectPartition partition, long beforeOffset, ChangeOptions options) {
-        var answer = workers.trim(partition, beforeOffset);
+        var answer = workers.trim(partition, beforeOffset, options.dryRun());
         expire(
                 answer,
                 () -> answer.complete(new Outcome.Unknown<>("the trim did not complete before its deadline")),
@@ -82,6 +85,7 @@ final class DirectThreads {
     void stop() {
         try {
             boolean ended = changes.stop(STOP_TIMEOUT);
+            ended &= maintenance.stop(STOP_TIMEOUT);
             ended &= workers.stop(STOP_TIMEOUT);
             ended &= reads.stop(STOP_TIMEOUT);
             ended &= flushing.stop(STOP_TIMEOUT);
@@ -104,6 +108,7 @@ final class DirectThreads {
     }
 
     private void close() throws IOException {
+        maintenance.snapshot();
         ports.logs().close();
         ports.commands().close();
         ports.store().close();

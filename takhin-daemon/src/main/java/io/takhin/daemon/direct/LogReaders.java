@@ -3,6 +3,7 @@ package io.takhin.daemon.direct;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -53,8 +54,8 @@ final class LogReaders {
         return submit(partition, () -> Outcome.done(partition.log().offsetAt(query)));
     }
 
-    CompletableFuture<Outcome<List<ActiveProducer>>> producers(DirectPartition partition) {
-        return submit(partition, () -> Outcome.done(partition.log().producers()));
+    CompletableFuture<Outcome<List<ActiveProducer>>> producers(DirectPartition partition, Producers remembered) {
+        return submit(partition, () -> Outcome.done(ActiveProducer.all(remembered, partition.log())));
     }
 
     /** Completes queued reads and stops; false after the timeout. */

@@ -4,7 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.ReplicaStore;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,16 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The partitions that accept requests. Only the metadata worker changes them; lookups are thread-safe. */
 final class ServedPartitions {
 
-    private final LogStore logs;
+    private final ReplicaStore logs;
     private final Map<PartitionId, DirectPartition> partitions = new ConcurrentHashMap<>();
 
-    ServedPartitions(LogStore logs) {
+    ServedPartitions(ReplicaStore logs) {
         this.logs = logs;
     }
 
     /** Starts serving a topic's partitions. Their logs must exist. */
     void serve(TopicState topic) {
-        topic.partitions().forEach(id -> partitions.computeIfAbsent(id, this::opened));
+        topic.partitions().forEach(id -> partitions.computeIfAbsent(id, _ -> opened(topic, id)));
     }
 
     /** Stops serving a topic: pending requests are rejected, and waiting readers are notified. */
@@ -53,8 +53,9 @@ final class ServedPartitions {
                         "no topic has the id " + id.topicId() + "; it may have been deleted"));
     }
 
-    private DirectPartition opened(PartitionId id) {
+    private DirectPartition opened(TopicState topic, PartitionId id) {
         return new DirectPartition(
-                logs.log(id).orElseThrow(() -> new IllegalStateException("partition " + id + " has no log")));
+                topic,
+                logs.replica(id).orElseThrow(() -> new IllegalStateException("partition " + id + " has no log")));
     }
 }

@@ -76,4 +76,16 @@ public final class ProducerMemory {
                 Rejection.Reason.POLICY_VIOLATION,
                 "the partitions remember too many producers that can't be evicted; use fewer, or try again later"));
     }
+
+    /**
+     * The command that makes a data group forget its expired producers; empty if it has none.
+     *
+     * @param nowMs the time, in ms since the epoch
+     */
+    public Optional<DataCommand.ForgetProducers> expired(DataGroupImage group, Duration usual, long nowMs) {
+        long before = nowMs - expiry(group, usual).toMillis();
+        return group.partitions().anyMatch(id -> group.producers(id).anySilentSince(before))
+                ? Optional.of(new DataCommand.ForgetProducers(before))
+                : Optional.empty();
+    }
 }

@@ -4,7 +4,6 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -12,9 +11,7 @@ import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
-import io.takhin.daemon.storage.log.LogAppender;
 import io.takhin.daemon.storage.log.LogOpener;
-import io.takhin.daemon.storage.log.LogProducers;
 import io.takhin.daemon.storage.log.LogScheduler;
 import io.takhin.daemon.storage.recover.CheckpointedLog;
 import io.takhin.daemon.storage.recover.LastShutdown;
@@ -50,7 +47,7 @@ import org.apache.kafka.common.utils.Time;
  *
  * Calling threads must not be interrupted: Java closes a file when an interrupted thread accesses it.
  */
-public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore {
+public abstract sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore {
 
     // Shared with KafkaReplicaStore.
     final StorageOptions options;
@@ -70,36 +67,20 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
 
     private final LogScheduler scheduler = new LogScheduler("log", 2);
     private final LogScheduler cleanerThread = new LogScheduler("log-cleaner", 1);
-    private final LogAppender appender;
+
     private final LogFlusher flusher;
     private final LogMaintenance maintenance;
 
-    /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
-    public KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit producers) {
-        this(options, rules, producers, Time.SYSTEM);
-    }
-
-    KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, ProducerLimit limit, Time time) {
-        this(options, rules, limit, time, false);
-    }
-
-    /** With {@code transactionalOnly}, the logs keep no state of producers that are only idempotent. */
-    KafkaLogStore(
-            StorageOptions options,
-            KafkaTopicConfigRules rules,
-            ProducerLimit limit,
-            Time time,
-            boolean transactionalOnly) {
+    /** Nothing is read from disk before {@link #open}. */
+    KafkaLogStore(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
         this.options = options;
         this.rules = rules;
         this.trash = new TrashDirectory(options.directory(), scheduler, time);
-        this.opener = new LogOpener(options, rules, time, transactionalOnly);
-        var producers = new LogProducers(limit, options.producerIdExpiry(), transactionalOnly);
-        this.appender = new LogAppender(options.decompressedBytesMax(), producers);
+        this.opener = new LogOpener(options, rules, time);
         this.files = new StoreCheckpoints(options.directory());
         this.flusher = new LogFlusher(options.directory());
         this.compactor = new Compactor(logs.values(), options, time);
-        this.maintenance = new LogMaintenance(logs.values(), files, flusher, compactor, producers, time);
+        this.maintenance = new LogMaintenance(logs.values(), files, flusher, compactor, time);
         rules.follow(this::reconfigure);
     }
 
@@ -109,9 +90,7 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
     }
 
     /** Creates the log of a partition whose files are open. */
-    KafkaPartitionLog newLog(PartitionId id, LogOpener.Opened opened, LogAppender appender) {
-        return new KafkaPartitionLog(id, opened, appender, maintenance);
-    }
+    abstract KafkaPartitionLog newLog(PartitionId id, LogOpener.Opened opened);
 
     /** Handles a log that can't be opened. May throw to abort. */
     @FunctionalInterface
@@ -173,7 +152,7 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
 
     void open(TopicState topic, PartitionId partition, LastShutdown lastRun) throws IOException {
         var opened = opener.open(topic, partition, lastRun, scheduler);
-        logs.put(partition, newLog(partition, opened, appender));
+        logs.put(partition, newLog(partition, opened));
     }
 
     @Override
@@ -213,6 +192,11 @@ public sealed class KafkaLogStore implements LogStore permits KafkaReplicaStore 
                 .toList());
         maintenance.flushed();
         return failures;
+    }
+
+    @Override
+    public void syncStartOffsets() throws IOException {
+        maintenance.checkpoint();
     }
 
     /** Called after the defaults of topic configs have changed. */

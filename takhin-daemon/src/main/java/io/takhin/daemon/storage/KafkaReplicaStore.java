@@ -4,8 +4,6 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.PartitionState;
-import io.takhin.daemon.core.replica.Producers;
-import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
@@ -13,7 +11,6 @@ import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.AppendValidator;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.KafkaReplicaLog;
-import io.takhin.daemon.storage.log.LogAppender;
 import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.recover.LastShutdown;
 import io.takhin.daemon.storage.recover.OrphanedLogs;
@@ -22,7 +19,6 @@ import io.takhin.daemon.storage.verify.PartitionDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +34,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * A {@link KafkaLogStore} for replicas. Retention depends on the clock, so it is disabled here: the leader proposes it
+ * The partition logs of both backends. Retention depends on the clock, so it is disabled here: the leader proposes it
  * as log entries, and every replica applies the same. Compaction removes only records that are superseded by a later
  * one with the same key, so each replica compacts independently, as in Kafka.
  */
@@ -49,55 +45,22 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
             TopicConfig.RETENTION_MS_CONFIG, "-1",
             TopicConfig.RETENTION_BYTES_CONFIG, "-1");
 
-    private static final Duration NEVER = Duration.ofDays(365_000);
-
-    /**
-     * The data group decides about producers. The logs keep only transactional ones, for the last stable offset and the
-     * checks of markers. Those with an open transaction do not expire.
-     */
-    static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
-
     private final AppendValidator validator;
     private final ConcurrentMap<TopicId, Map<String, String>> requestedConfigs = new ConcurrentHashMap<>();
 
     /** Creates a store with the system clock. Nothing is read from disk before {@link #open}. */
     public KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules) {
-        this(options, rules, PRODUCER_EXPIRY, Time.SYSTEM, true);
+        this(options, rules, Time.SYSTEM);
     }
 
-    /** Creates a store for logs that were written without consensus, whose producers are read from them. */
-    public KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Duration producerExpiry) {
-        this(options, rules, producerExpiry, Time.SYSTEM, false);
-    }
-
-    KafkaReplicaStore(
-            StorageOptions options,
-            KafkaTopicConfigRules rules,
-            Duration producerExpiry,
-            Time time,
-            boolean transactionalOnly) {
-        super(
-                new StorageOptions(
-                        options.directory(),
-                        options.openThreads(),
-                        options.checkpointInterval(),
-                        NEVER,
-                        options.cleanerInterval(),
-                        producerExpiry,
-                        options.maxTransactionTimeout(),
-                        options.cleanerBufferBytes(),
-                        options.decompressedBytesMax(),
-                        options.scrubBytesPerSecond()),
-                rules,
-                ProducerLimit.none(),
-                time,
-                transactionalOnly);
+    KafkaReplicaStore(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
+        super(options, rules, time);
         this.validator = new AppendValidator(options.decompressedBytesMax(), time);
     }
 
     @Override
-    KafkaPartitionLog newLog(PartitionId id, LogOpener.Opened opened, LogAppender appender) {
-        return new KafkaReplicaLog(id, opened, appender, maintenance(), validator, () -> requestedConfig(id.topicId()));
+    KafkaPartitionLog newLog(PartitionId id, LogOpener.Opened opened) {
+        return new KafkaReplicaLog(id, opened, maintenance(), validator, () -> requestedConfig(id.topicId()));
     }
 
     @Override
@@ -113,14 +76,6 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     @Override
     public Optional<ReplicaLog> replica(PartitionId partition) {
         return log(partition).map(ReplicaLog.class::cast);
-    }
-
-    /**
-     * The producers of an open partition that was written without consensus, see
-     * {@link KafkaPartitionLog#recordedProducers}.
-     */
-    public Producers producers(PartitionId partition, long nowMs) throws IOException {
-        return ((KafkaPartitionLog) log(partition).orElseThrow()).recordedProducers(nowMs);
     }
 
     @Override

@@ -6,10 +6,8 @@ import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
-import io.takhin.daemon.storage.log.LogProducers;
 import io.takhin.daemon.storage.log.LogScheduler;
 import io.takhin.daemon.storage.recover.StoreCheckpoints;
-import io.takhin.daemon.storage.verify.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,7 +23,7 @@ import org.apache.kafka.server.util.LockUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Periodic maintenance of all logs: checkpoints, flushes by time, retention, compaction, producer expiration. */
+/** Periodic maintenance of all logs: checkpoints, flushes by time, compaction, producer expiration. */
 public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
@@ -41,11 +39,14 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
     /** Retention can open a new segment of every log within seconds. */
     private static final Duration SCARCE_CHECK_INTERVAL = Duration.ofSeconds(5);
 
+    /** With more producers than one for this much heap, the logs forget all that have no open transaction. */
+    private static final int HEAP_BYTES_PER_PRODUCER = 16 << 10;
+
     private final Collection<KafkaPartitionLog> logs;
     private final StoreCheckpoints files;
     private final LogFlusher flusher;
     private final Compactor compactor;
-    private final LogProducers producers;
+
     private final Time time;
     private final Scrubber scrubber;
     private volatile ReplicaStore.DamageHandler repairs = (_, _) -> false;
@@ -60,13 +61,11 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
             StoreCheckpoints files,
             LogFlusher flusher,
             Compactor compactor,
-            LogProducers producers,
             Time time) {
         this.logs = logs;
         this.files = files;
         this.flusher = flusher;
         this.compactor = compactor;
-        this.producers = producers;
         this.time = time;
         this.scrubber = new Scrubber(logs, this, time);
     }
@@ -74,7 +73,6 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
     /** Schedules all tasks; compaction on a scheduler of its own, because it can take long. */
     void start(LogScheduler scheduler, LogScheduler cleaner, StorageOptions options) {
         scheduler.every(options.checkpointInterval(), "checkpoint", this::checkpointUnchecked);
-        scheduler.every(options.retentionInterval(), "retention", this::retain);
         scheduler.every(PRODUCER_CHECK_INTERVAL, "expiration of producers", this::expireProducers);
         scheduler.every(IDLE_CHECK_INTERVAL, "release of idle segments", this::releaseIdle);
         scheduler.every(UNVERIFIED_MAX_AGE, "verification of new records", this::verifyNewRecords);
@@ -110,11 +108,6 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
                 }
             }
         }
-    }
-
-    @Override
-    public void startOffsetMoved() throws IOException {
-        checkpoint();
     }
 
     @Override
@@ -229,17 +222,23 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
 
     /** Removes idle producers without an open transaction. */
     void expireProducers() {
-        producers.expire(logs, time.milliseconds());
+        long count = logs.stream()
+                .mapToLong(log -> log.unified().producerStateManager().producerIdCount())
+                .sum();
+        // Idle time is counted from the timestamps of records, which may be in the future.
+        long nowMs = count > Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PRODUCER
+                ? Long.MAX_VALUE / 4
+                : time.milliseconds();
+        for (var log : logs) {
+            if (log.unified().producerStateManager().producerIdCount() > 0) {
+                log.changes().withWriteLock(() -> log.unified().removeExpiredProducers(nowMs));
+            }
+        }
     }
 
     /** Makes reads verify also the records that were appended until now. */
     void verifyNewRecords() {
         logs.forEach(log -> log.verifier().expire());
-    }
-
-    /** Deletes segments that exceed the retention time or size. */
-    void retain() {
-        forEachIdle(this::retain);
     }
 
     /** Skips logs that are being compacted or truncated until the next run. */
@@ -252,28 +251,6 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
                     log.changes().maintenance().unlock();
                 }
             }
-        }
-    }
-
-    private void retain(KafkaPartitionLog log) {
-        if (log.changes().isDeleted()) {
-            return;
-        }
-        try {
-            // A wrong largest timestamp would delete records too early.
-            long retentionMs = log.unified().config().retentionMs;
-            if (retentionMs >= 0) {
-                log.verifier().checkTimes(time.milliseconds() - retentionMs);
-            }
-            log.unified().deleteOldSegments();
-            log.verifier().segmentsDeleted();
-        } catch (CorruptLogException e) {
-            LOG.atDebug().setCause(e).log("Retention skips a damaged log; the damage has been logged before");
-        } catch (IOException | KafkaStorageException e) {
-            LOG.atError()
-                    .addKeyValue("directory", log.unified().dir())
-                    .setCause(e)
-                    .log("Could not delete old segments");
         }
     }
 }

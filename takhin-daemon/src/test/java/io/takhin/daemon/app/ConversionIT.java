@@ -18,6 +18,7 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.security.Acl;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.port.Records;
+import io.takhin.daemon.resilience.PreviousRelease;
 import io.takhin.testing.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,6 +73,33 @@ class ConversionIT {
             String retention,
             List<UserList.User> users,
             List<Acl> acls) {}
+
+    @Test
+    void aStandaloneNodeKeepsTheRecordsAndProducersOfThePreviousRelease() throws Exception {
+        // Given
+        var data = directory.resolve("data");
+        var retried = Records.idempotentAt(System.currentTimeMillis(), 77_000, 3, 0, "sent twice");
+        Seen before;
+        long offset;
+        try (var daemon = ServeProcess.start(PreviousRelease.serve(), data, Map.of(), "-o", "json")) {
+            fill(daemon);
+            offset = send(daemon, retried.duplicate());
+            begin(daemon);
+            before = seen(daemon);
+            assertEquals(137, daemon.signal("KILL"));
+        }
+
+        // When it starts without a snapshot of the producers, and then with one
+        for (int start = 0; start < 2; start++) {
+            try (var daemon = ServeProcess.start(data)) {
+
+                // Then
+                assertFalse(consensus(daemon));
+                assertEquals(offset, send(daemon, retried.duplicate()), "a retried batch was written again");
+                assertEquals(before, seen(daemon));
+            }
+        }
+    }
 
     @Test
     void keepsAllThatANodeHadWhereverTheConversionIsKilled() throws Exception {

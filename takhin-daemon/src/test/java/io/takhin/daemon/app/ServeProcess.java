@@ -38,11 +38,18 @@ final class ServeProcess implements AutoCloseable {
 
     /** Starts a daemon with these environment variables and further flags. */
     static ServeProcess start(Path data, Map<String, String> environment, String... more) throws IOException {
+        return start(command(List.of()), data, environment, more);
+    }
+
+    /** The same with a command that takes the flags of {@code takhin serve}. */
+    static ServeProcess start(List<String> program, Path data, Map<String, String> environment, String... more)
+            throws IOException {
         var log = Files.createTempFile("takhin-serve-", ".log");
         var flags = new ArrayList<>(
                 List.of("--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0"));
         flags.addAll(List.of(more));
-        var process = launch(log, environment, flags);
+        flags.addAll(0, program);
+        var process = JavaProcess.start(flags, environment, Redirect.PIPE, log);
         var line = JavaProcess.readyLine(process, log);
         var ready = RecordJson.read(line.getBytes(StandardCharsets.UTF_8), ReadyLine.class, RecordJson.Unknown.REFUSE);
         return new ServeProcess(process, log, ready);

@@ -61,9 +61,19 @@ class DirectBackendFaultTest {
 
     private DirectBackend start(DirectSettings settings) throws IOException {
         logs = new FaultyLogs(DirectFixture.realLogs(data));
-        var real = DirectFixture.ports(data, logs, faults);
+        var real = DirectFixture.ports(data, logs.store(), faults);
         var ports = new DirectPorts(
-                logs, real.rules(), real.store(), real.commands(), freeBytes::get, faults, real.clock(), capacity);
+                real.logs(),
+                real.rules(),
+                real.store(),
+                real.commands(),
+                freeBytes::get,
+                faults,
+                real.clock(),
+                capacity,
+                real.producers(),
+                real.producerState(),
+                real.retention());
         var started = DirectBackend.open(settings, ports, (done, total) -> {});
         backend = Optional.of(started);
         return started;
@@ -85,7 +95,8 @@ class DirectBackendFaultTest {
                 1,
                 1,
                 new DirectSettings.Queues(changesMax, appendsMax, appendBytesMax, 10),
-                10);
+                10,
+                DirectSettings.Expiry.DEFAULT);
     }
 
     private static TopicState create(DirectBackend backend, String name) throws Exception {
@@ -282,7 +293,16 @@ class DirectBackendFaultTest {
         freeBytes.set(5_000);
         var settings = DirectFixture.settings();
         var served = start(new DirectSettings(
-                settings.self(), "", 1, settings.flush(), 1_000, 1, 1, DirectSettings.Queues.DEFAULT, 10));
+                settings.self(),
+                "",
+                1,
+                settings.flush(),
+                1_000,
+                1,
+                1,
+                DirectSettings.Queues.DEFAULT,
+                10,
+                DirectSettings.Expiry.DEFAULT));
         var partition = orders(served);
         done(served.append(partition, durable(batch("a"))));
 
@@ -474,7 +494,16 @@ class DirectBackendFaultTest {
 
         // When
         var other = new DirectSettings(
-                settings.self(), "another-cluster", 1, settings.flush(), 0, 1, 1, DirectSettings.Queues.DEFAULT, 10);
+                settings.self(),
+                "another-cluster",
+                1,
+                settings.flush(),
+                0,
+                1,
+                1,
+                DirectSettings.Queues.DEFAULT,
+                10,
+                DirectSettings.Expiry.DEFAULT);
         var failure = assertThrows(TakhinException.class, () -> start(other));
 
         // Then

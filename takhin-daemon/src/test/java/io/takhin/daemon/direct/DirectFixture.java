@@ -1,14 +1,15 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.file.FreeSpace;
-import io.takhin.daemon.memory.ProducerLimit;
+import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.RecordedFaults;
-import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.port.metadata.MetadataStore;
-import io.takhin.daemon.storage.KafkaLogStore;
+import io.takhin.daemon.storage.KafkaReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.io.IOException;
@@ -36,19 +37,20 @@ final class DirectFixture {
                 usual.appendWorkers(),
                 usual.readWorkers(),
                 usual.queues(),
-                usual.checkpointCommands());
+                usual.checkpointCommands(),
+                usual.expiry());
     }
 
     static DirectBackend start(Path data, FlushPolicy flush, RecordedFaults faults) throws IOException {
         return start(data, settings(flush), realLogs(data), faults);
     }
 
-    static DirectBackend start(Path data, DirectSettings settings, LogStore logs, RecordedFaults faults)
+    static DirectBackend start(Path data, DirectSettings settings, ReplicaStore logs, RecordedFaults faults)
             throws IOException {
         return DirectBackend.open(settings, ports(data, logs, faults), (done, total) -> {});
     }
 
-    static DirectPorts ports(Path data, LogStore logs, RecordedFaults faults) throws IOException {
+    static DirectPorts ports(Path data, ReplicaStore logs, RecordedFaults faults) throws IOException {
         return new DirectPorts(
                 logs,
                 rules(),
@@ -57,15 +59,18 @@ final class DirectFixture {
                 FreeSpace.of(data),
                 faults,
                 Clock.systemUTC(),
-                PartitionCapacity.UNKNOWN);
+                PartitionCapacity.UNKNOWN,
+                ProducerSnapshot.in(data),
+                new StateLimit("producer-state", 1 << 30),
+                RetentionLimit.NONE);
     }
 
     static MetadataStore store(Path data) throws IOException {
         return ChronicleMetadataStore.open(data.resolve("meta"));
     }
 
-    static LogStore realLogs(Path data) {
-        return new KafkaLogStore(StorageOptions.in(data.resolve("logs")), rules(), ProducerLimit.none());
+    static ReplicaStore realLogs(Path data) {
+        return new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), rules());
     }
 
     static KafkaTopicConfigRules rules() {

@@ -1,29 +1,20 @@
 package io.takhin.daemon.direct;
 
-import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.port.log.LogStore;
-import io.takhin.daemon.port.log.OffsetAt;
-import io.takhin.daemon.port.log.OffsetQuery;
-import io.takhin.daemon.port.log.PartitionLog;
-import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Collection;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A real log store that can fail or block. */
-final class FaultyLogs implements LogStore {
+final class FaultyLogs {
 
-    private final LogStore real;
+    private final ReplicaStore real;
 
     /** While set, operations fail with this exception. */
     volatile Optional<IOException> onAppend = Optional.empty();
@@ -44,7 +35,7 @@ final class FaultyLogs implements LogStore {
 
     final AtomicInteger flushes = new AtomicInteger();
 
-    FaultyLogs(LogStore real) {
+    FaultyLogs(ReplicaStore real) {
         this.real = real;
     }
 
@@ -61,79 +52,49 @@ final class FaultyLogs implements LogStore {
         }
     }
 
-    @Override
-    public boolean hasLogs() throws IOException {
-        return real.hasLogs();
+    /** The store with the faults. */
+    ReplicaStore store() {
+        return (ReplicaStore) Proxy.newProxyInstance(
+                ReplicaStore.class.getClassLoader(), new Class<?>[] {ReplicaStore.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("create")) {
+                        pass(createGate, onCreate);
+                    }
+                    var result = forward(real, method, arguments);
+                    return method.getName().equals("replica") ? ((Optional<?>) result).map(this::faulty) : result;
+                });
     }
 
-    @Override
-    public void open(Collection<TopicState> topics, Progress progress) throws IOException {
-        real.open(topics, progress);
+    private Object faulty(Object log) {
+        return Proxy.newProxyInstance(
+                ReplicaLog.class.getClassLoader(), new Class<?>[] {ReplicaLog.class}, (_, method, arguments) -> {
+                    before(method.getName());
+                    return forward(log, method, arguments);
+                });
     }
 
-    @Override
-    public void create(TopicState topic) throws IOException {
-        pass(createGate, onCreate);
-        real.create(topic);
-    }
-
-    @Override
-    public Optional<PartitionLog> log(PartitionId partition) {
-        return real.log(partition).map(Log::new);
-    }
-
-    @Override
-    public Set<PartitionId> partitions() {
-        return real.partitions();
-    }
-
-    @Override
-    public void configure(TopicState topic) {
-        real.configure(topic);
-    }
-
-    @Override
-    public void delete(TopicState topic) throws IOException {
-        real.delete(topic);
-    }
-
-    @Override
-    public void close() throws IOException {
-        real.close();
-    }
-
-    private final class Log extends ForwardingPartitionLog {
-
-        Log(PartitionLog log) {
-            super(log);
-        }
-
-        @Override
-        public Outcome<Appended> append(ByteBuffer batches, AppendOrigin origin, int leaderEpoch) throws IOException {
-            pass(appendGate, onAppend);
-            if (bugOnAppend.isPresent()) {
-                throw bugOnAppend.get();
+    private void before(String method) throws IOException {
+        switch (method) {
+            case "appendHidden" -> {
+                pass(appendGate, onAppend);
+                if (bugOnAppend.isPresent()) {
+                    throw bugOnAppend.get();
+                }
             }
-            return super.append(batches, origin, leaderEpoch);
+            case "read", "offsetAt" -> pass(new CountDownLatch(0), onRead);
+            case "flush" -> {
+                pass(flushGate, onFlush);
+                flushes.incrementAndGet();
+            }
+            default -> { // No fault.
+            }
         }
+    }
 
-        @Override
-        public Outcome<ReadResult> read(ReadRequest request) throws IOException {
-            pass(new CountDownLatch(0), onRead);
-            return super.read(request);
-        }
-
-        @Override
-        public OffsetAt offsetAt(OffsetQuery query) throws IOException {
-            pass(new CountDownLatch(0), onRead);
-            return super.offsetAt(query);
-        }
-
-        @Override
-        public void flush() throws IOException {
-            pass(flushGate, onFlush);
-            flushes.incrementAndGet();
-            super.flush();
+    private static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
         }
     }
 }

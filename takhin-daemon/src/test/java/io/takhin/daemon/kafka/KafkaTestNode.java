@@ -11,6 +11,7 @@ import io.takhin.daemon.direct.DirectPorts;
 import io.takhin.daemon.direct.DirectSettings;
 import io.takhin.daemon.direct.FileCommandLog;
 import io.takhin.daemon.direct.FlushPolicy;
+import io.takhin.daemon.direct.ProducerSnapshot;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.kafka.access.GuardedApis;
@@ -24,7 +25,6 @@ import io.takhin.daemon.kafka.peer.NodeRequests;
 import io.takhin.daemon.kafka.produce.ProducerIds;
 import io.takhin.daemon.kafka.txn.TxnSettings;
 import io.takhin.daemon.memory.MemoryBudget;
-import io.takhin.daemon.memory.ProducerLimit;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.Backend;
@@ -37,7 +37,6 @@ import io.takhin.daemon.port.log.ClientAppends;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.security.AclAccess;
 import io.takhin.daemon.security.AuditLog;
-import io.takhin.daemon.storage.KafkaLogStore;
 import io.takhin.daemon.storage.KafkaReplicaStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -146,7 +145,8 @@ public final class KafkaTestNode implements AutoCloseable {
                 defaults.appendWorkers(),
                 defaults.readWorkers(),
                 defaults.queues(),
-                defaults.checkpointCommands());
+                defaults.checkpointCommands(),
+                defaults.expiry());
         return DirectBackend.open(settings, ports(data, rules), (_, _) -> {});
     }
 
@@ -191,14 +191,17 @@ public final class KafkaTestNode implements AutoCloseable {
     private static DirectPorts ports(Path data, KafkaTopicConfigRules rules) throws IOException {
         Files.createDirectories(data.resolve("meta"));
         return new DirectPorts(
-                new KafkaLogStore(StorageOptions.in(data.resolve("logs")), rules, ProducerLimit.none()),
+                new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), rules),
                 rules,
                 ChronicleMetadataStore.open(data.resolve("meta")),
                 FileCommandLog.open(data.resolve("meta").resolve("commands")),
                 FreeSpace.of(data),
                 new Loud(),
                 Clock.systemUTC(),
-                PartitionCapacity.UNKNOWN);
+                PartitionCapacity.UNKNOWN,
+                ProducerSnapshot.in(data),
+                new StateLimit("producer-state", 1 << 30),
+                RetentionLimit.NONE);
     }
 
     /** Fails the test: no test causes internal errors on purpose. */

@@ -37,9 +37,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The checks of the client probe for coordinators and transactions, on a node with an open transaction. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class ProbeChecksIT {
+
+    @Parameter
+    KafkaTestNode.Kind kind;
 
     @TempDir
     private Path directory;
@@ -51,7 +59,7 @@ class ProbeChecksIT {
 
     @BeforeEach
     void start() throws Exception {
-        node = KafkaTestNode.start(directory, 0);
+        node = KafkaTestNode.start(directory, kind);
         nodes = new NodeRequests(node.backend());
         nodes.serve(node.registry());
         producer = new KafkaProducer<>(

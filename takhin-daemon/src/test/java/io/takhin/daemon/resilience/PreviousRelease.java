@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The release before this one, built from the commit that {@code packaging/previous-release} names. */
-final class PreviousRelease {
+public final class PreviousRelease {
 
     /** Tests run in their module's directory. */
     private static final Path BUILD = Path.of("..", "packaging", "previous.sh").toAbsolutePath();
@@ -24,7 +24,7 @@ final class PreviousRelease {
      * The command that runs its {@code takhin serve}; flags are to be added. Builds the release first, unless that was
      * done, and skips the test where this clone does not have its commit.
      */
-    static List<String> serve() throws IOException, InterruptedException {
+    public static List<String> serve() throws IOException, InterruptedException {
         var build = new ProcessBuilder(BUILD.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

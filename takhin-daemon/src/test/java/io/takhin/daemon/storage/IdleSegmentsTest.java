@@ -183,7 +183,7 @@ class IdleSegmentsTest {
         releaseAll();
 
         // When
-        store.store().maintenance().retain();
+        store.retain();
 
         // Then
         var log = store.log(topic);

@@ -5,9 +5,10 @@ import static io.takhin.daemon.storage.TestStore.batch;
 import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.daemon.core.Rejection.Reason;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,8 +115,7 @@ class KafkaLogStoreTest {
 
             // Then
             assertEquals(1, TestStore.records(read).size());
-            assertEquals(
-                    Reason.UNKNOWN_PARTITION, TestStore.refused(log, batch("b")).reason());
+            assertThrows(IOException.class, () -> append(log, batch("b")));
         }
     }
 

@@ -65,7 +65,7 @@ class KafkaPartitionLogTest {
         append(log, batch("a"));
 
         // When
-        done(log.append(batch("b"), AppendOrigin.CLIENT, 0));
+        done(TestStore.write(log, batch("b"), AppendOrigin.CLIENT, 0));
 
         // Then
         assertEquals(List.of("0=a"), valuesFrom(log, 0));
@@ -138,7 +138,7 @@ class KafkaPartitionLogTest {
 
         // When
         var open = done(log.read(new ReadRequest(0, 1000, true, Isolation.READ_COMMITTED)));
-        done(log.append(abortMarker(7), AppendOrigin.COORDINATOR, 0));
+        done(TestStore.write(log, abortMarker(7), AppendOrigin.COORDINATOR, 0));
         log.advanceHighWatermark(log.endOffset());
         var aborted = done(log.read(new ReadRequest(0, 1000, true, Isolation.READ_COMMITTED)));
 
@@ -157,7 +157,7 @@ class KafkaPartitionLogTest {
         for (int n = 0; n < 10; n++) {
             append(log, batchAt(T0 + n * 10L, "v" + n));
         }
-        done(log.append(batchAt(T0 + 500, "later"), AppendOrigin.CLIENT, 0));
+        done(TestStore.write(log, batchAt(T0 + 500, "later"), AppendOrigin.CLIENT, 0));
 
         // When
         var before = log.offsetAt(new OffsetQuery.AtTime(Long.MIN_VALUE));
@@ -190,12 +190,11 @@ class KafkaPartitionLogTest {
         append(store.log(topic), batch("b"));
 
         // When
-        long start = done(store.log(topic).trim(1));
+        store.trim(topic, 1);
         store.crash();
         store.reopen();
 
         // Then
-        assertEquals(1, start);
         var log = store.log(topic);
         assertEquals(1, log.startOffset());
         log.advanceHighWatermark(2);
@@ -204,24 +203,6 @@ class KafkaPartitionLogTest {
                 Reason.OFFSET_OUT_OF_RANGE,
                 rejection(log.read(new ReadRequest(0, 1000, true, Isolation.READ_UNCOMMITTED)))
                         .reason());
-    }
-
-    @Test
-    void rejectsTrimsBeyondTheHighWatermarkOrWithoutTheDeletePolicy() throws Exception {
-        // Given
-        var log = store.log(store.create("t", 1, Map.of()));
-        var compacted = store.log(store.create("c", 1, Map.of("cleanup.policy", "compact")));
-        append(log, batch("a"));
-        append(compacted, batch("a"));
-
-        // When
-        var beyond = rejection(log.trim(2));
-        var policy = rejection(compacted.trim(1));
-
-        // Then
-        assertEquals(Reason.OFFSET_OUT_OF_RANGE, beyond.reason());
-        assertEquals(Reason.POLICY_VIOLATION, policy.reason());
-        assertEquals(0, log.startOffset());
     }
 
     @Test

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -305,14 +307,13 @@ class KafkaReplicaLogTest {
         // Given
         var time = new ManualTime();
         var options = StorageOptions.in(directory);
-        try (var store = new KafkaReplicaStore(
-                options, new KafkaTopicConfigRules(Map.of()), KafkaReplicaStore.PRODUCER_EXPIRY, time, false)) {
+        try (var store = new KafkaReplicaStore(options, new KafkaTopicConfigRules(Map.of()), time)) {
             store.open(List.of(), (_, _) -> {});
             store.create(TOPIC);
-            var record = new SimpleRecord(time.milliseconds(), new byte[1]);
+            var marker = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
             log(store)
                     .appendCommitted(
-                            MemoryRecords.withIdempotentRecords(0, Compression.NONE, 7, (short) 0, 0, 1, record)
+                            MemoryRecords.withEndTransactionMarker(0, time.milliseconds(), 1, 7, (short) 0, marker)
                                     .buffer());
 
             // When

@@ -11,7 +11,6 @@ import static io.takhin.daemon.storage.TestStore.sign;
 import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
@@ -117,59 +116,6 @@ class LogAppendTest {
     }
 
     @Test
-    void returnsTheOriginalOffsetOfADuplicate() throws Exception {
-        // Given
-        append(log, idempotent(7, 0, 0, "a", "b"));
-        append(log, idempotent(7, 0, 2, "c"));
-
-        // When
-        var again = append(log, idempotent(7, 0, 0, "a", "b"));
-
-        // Then
-        assertEquals(new Appended(0, 2, -1, 0, true), again);
-        assertEquals(3, log.endOffset());
-    }
-
-    @Test
-    void detectsDuplicatesAfterARestartAndAfterACrash() throws Exception {
-        // Given
-        var topic = store.create("u", 1, Map.of());
-        append(store.log(topic), idempotent(7, 0, 0, "a"));
-
-        // When
-        store.restart();
-        store.log(topic).advanceHighWatermark(1);
-        var afterRestart = append(store.log(topic), idempotent(7, 0, 0, "a"));
-        append(store.log(topic), idempotent(7, 0, 1, "b"));
-        store.crash();
-        store.reopen();
-        var afterCrash = append(store.log(topic), idempotent(7, 0, 1, "b"));
-
-        // Then
-        assertTrue(afterRestart.duplicate());
-        assertEquals(new Appended(1, 2, -1, 0, true), afterCrash);
-    }
-
-    @Test
-    void rejectsSequencesAndEpochsOutOfOrder() throws Exception {
-        // Given
-        for (int n = 0; n < 8; n++) {
-            append(log, idempotent(7, 5, n, "v" + n));
-        }
-
-        // When
-        var gap = refused(log, idempotent(7, 5, 20, "x"));
-        var old = refused(log, idempotent(7, 5, 1, "v1", "x"));
-        var fenced = refused(log, idempotent(7, 4, 8, "x"));
-
-        // Then
-        assertEquals(Reason.OUT_OF_ORDER_SEQUENCE, gap.reason());
-        assertEquals(Reason.OUT_OF_ORDER_SEQUENCE, old.reason());
-        assertEquals(Reason.PRODUCER_FENCED, fenced.reason());
-        assertEquals(8, log.endOffset());
-    }
-
-    @Test
     void rejectsIncompleteBatches() throws Exception {
         // Given
         var whole = batch("a");
@@ -255,7 +201,7 @@ class LogAppendTest {
 
             // When
             boolean inEpoch = at >= BatchFormat.LEADER_EPOCH && at < BatchFormat.MAGIC;
-            var outcome = log.append(changed, AppendOrigin.CLIENT, 0);
+            var outcome = TestStore.write(log, changed, AppendOrigin.CLIENT, 0);
 
             // Then
             if (!inEpoch) {
@@ -280,7 +226,7 @@ class LogAppendTest {
 
             // When
             long before = log.endOffset();
-            var outcome = log.append(garbage, AppendOrigin.CLIENT, 0);
+            var outcome = TestStore.write(log, garbage, AppendOrigin.CLIENT, 0);
 
             // Then
             assertEquals(outcome instanceof Outcome.Done<Appended>, log.endOffset() > before);
@@ -300,7 +246,7 @@ class LogAppendTest {
 
         // Then
         assertEquals(Reason.INVALID_RECORD, refusal.reason());
-        done(log.append(batch("offsets"), AppendOrigin.COORDINATOR, 0));
+        done(TestStore.write(log, batch("offsets"), AppendOrigin.COORDINATOR, 0));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static io.takhin.daemon.storage.TestStore.append;
 import static io.takhin.daemon.storage.TestStore.batch;
 import static io.takhin.daemon.storage.TestStore.batchAt;
 import static io.takhin.daemon.storage.TestStore.flip;
-import static io.takhin.daemon.storage.TestStore.idempotent;
 import static io.takhin.daemon.storage.TestStore.rejection;
 import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -253,7 +252,7 @@ class LogDamageTest {
         var log = opened();
         long end = log.highWatermark();
         long position = Files.size(lastSegment().log());
-        TestStore.done(log.append(TestStore.batch("pending"), AppendOrigin.CLIENT, 0));
+        TestStore.done(TestStore.write(log, TestStore.batch("pending"), AppendOrigin.CLIENT, 0));
         store.store().maintenance().verifyNewRecords();
         flip(lastSegment().log(), position + 70);
 
@@ -366,8 +365,8 @@ class LogDamageTest {
     @Test
     void restoresProducersWhicheverByteOfASnapshotChanged() throws Exception {
         // Given
-        append(store.log(topic), idempotent(7, 0, 0, "a"));
-        append(store.log(topic), idempotent(7, 0, 1, "b"));
+        append(store.log(topic), TestStore.transactional(7, 0, "a"));
+        append(store.log(topic), TestStore.transactional(7, 1, "b"));
         store.stop();
         var snapshot = store.segment(topic, BATCHES + 2L, ".snapshot");
         long bytes = Files.size(snapshot);
@@ -379,9 +378,9 @@ class LogDamageTest {
             store.reopen();
 
             // Then
-            var again = append(opened(), idempotent(7, 0, 1, "b"));
-            assertTrue(again.duplicate(), "byte " + at);
-            assertEquals(BATCHES + 1L, again.baseOffset());
+            var log = opened();
+            assertEquals(BATCHES, log.lastStableOffset(), "byte " + at);
+            assertEquals(1, log.producers().getFirst().lastSequence(), "byte " + at);
             store.stop();
         }
     }
@@ -405,7 +404,7 @@ class LogDamageTest {
     @Test
     void refusesToStartWithDamagedStartOffsets() throws Exception {
         // Given
-        TestStore.done(store.log(topic).trim(1));
+        store.trim(topic, 1);
         store.stop();
         flip(store.directory.resolve("start-offsets"), 30);
 

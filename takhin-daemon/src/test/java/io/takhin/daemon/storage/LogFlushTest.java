@@ -3,7 +3,6 @@ package io.takhin.daemon.storage;
 import static io.takhin.daemon.storage.TestStore.append;
 import static io.takhin.daemon.storage.TestStore.batch;
 import static io.takhin.daemon.storage.TestStore.done;
-import static io.takhin.daemon.storage.TestStore.idempotent;
 import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +18,6 @@ import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.SegmentWriteback;
 import io.takhin.daemon.storage.log.Truncation;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is flushed, and when. */
@@ -73,48 +70,16 @@ class LogFlushTest {
             var topic = store.create("orders", 1, Map.of());
             var log = log(store, topic.partition(0));
             append(log, batch("a"));
-            done(log.append(batch("b"), AppendOrigin.CLIENT, 0));
+            done(TestStore.write(log, batch("b"), AppendOrigin.CLIENT, 0));
 
             // When
             var note = log.afterFileSystemSync();
             Truncation.from(log, 1);
-            done(log.append(batch("c"), AppendOrigin.CLIENT, 0));
+            done(TestStore.write(log, batch("c"), AppendOrigin.CLIENT, 0));
             note.run();
 
             // Then
             assertTrue(log.unflushed());
-        }
-    }
-
-    @Test
-    @Timeout(20)
-    void doesNotCountBatchesOfARefusedRequestAsFlushed() throws Exception {
-        // Given: batches that fill several segments, which are flushed in the background, and one out of order
-        var batches = ByteBuffer.allocate(1000);
-        for (int sequence : new int[] {0, 1, 2, 9}) {
-            batches.put(idempotent(7, 0, sequence, "a"));
-        }
-        batches.flip();
-        var configs = Map.of("internal.segment.bytes", "100");
-        try (var store = new TestStore(temporary.resolve("logs"))) {
-            var log = log(store, store.create("orders", 1, configs).partition(0));
-            var later = log(store, store.create("later", 1, configs).partition(0));
-            append(later, batch("a"));
-            long flushed = 0;
-
-            // When
-            for (int n = 1; n <= 10; n++) {
-                TestStore.refused(log, batches.duplicate());
-                append(later, batch("b"));
-                while (later.unified().recoveryPoint() < n) {
-                    Thread.onSpinWait();
-                }
-                flushed = Math.max(flushed, log.unified().recoveryPoint());
-            }
-
-            // Then
-            assertEquals(0, log.endOffset());
-            assertEquals(0, flushed);
         }
     }
 
@@ -154,8 +119,8 @@ class LogFlushTest {
             // Given: two flushed segments, and a leader change between them
             var topic = store.create("orders", 1, Map.of("segment.bytes", "1048576"));
             var log = log(store, topic.partition(0));
-            done(log.append(batch("x".repeat(900_000)), AppendOrigin.CLIENT, 1));
-            done(log.append(batch("x".repeat(900_000)), AppendOrigin.CLIENT, 4));
+            done(TestStore.write(log, batch("x".repeat(900_000)), AppendOrigin.CLIENT, 1));
+            done(TestStore.write(log, batch("x".repeat(900_000)), AppendOrigin.CLIENT, 4));
             log.flush();
             store.store().maintenance().checkpoint();
 
@@ -273,7 +238,7 @@ class LogFlushTest {
 
     private static void appendToAll(TestStore store, TopicState topic, int leaderEpoch) throws IOException {
         for (var partition : topic.partitions().toList()) {
-            done(log(store, partition).append(batch("a"), AppendOrigin.CLIENT, leaderEpoch));
+            done(TestStore.write(log(store, partition), batch("a"), AppendOrigin.CLIENT, leaderEpoch));
         }
     }
 

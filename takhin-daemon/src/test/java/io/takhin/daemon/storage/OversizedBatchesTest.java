@@ -126,7 +126,7 @@ class OversizedBatchesTest {
         var abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
         var marker =
                 MemoryRecords.withEndTransactionMarker(0, store.time.milliseconds(), 0, PRODUCER, (short) 0, abort);
-        done(log().append(marker.buffer(), AppendOrigin.COORDINATOR, 0));
+        done(TestStore.write(log(), marker.buffer(), AppendOrigin.COORDINATOR, 0));
         fill(10);
         restartWithLimit(1 << 20);
 

@@ -33,7 +33,7 @@ class ScrubberTest {
             // Given a log with several segments, which were written in this run
             var topic = store.create("t", 1, Map.of("internal.segment.bytes", "300"));
             for (int n = 0; n < 9; n++) {
-                store.log(topic).append(batch("value" + n), AppendOrigin.CLIENT, 0);
+                TestStore.write(store.log(topic), batch("value" + n), AppendOrigin.CLIENT, 0);
             }
             var maintenance = store.store().maintenance();
             maintenance.scrub(EVERYTHING);
@@ -73,7 +73,7 @@ class ScrubberTest {
             maintenance.onDamage((partition, _) -> found.add(partition));
             for (var name : List.of("a", "b")) {
                 var topic = store.create(name, 1, Map.of());
-                store.log(topic).append(batch("value"), AppendOrigin.CLIENT, 0);
+                TestStore.write(store.log(topic), batch("value"), AppendOrigin.CLIENT, 0);
                 TestStore.flip(store.segments(topic).getFirst().log(), 70);
             }
 

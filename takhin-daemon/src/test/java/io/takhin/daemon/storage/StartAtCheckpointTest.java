@@ -244,11 +244,7 @@ class StartAtCheckpointTest {
 
     private static KafkaReplicaStore open(Path directory, Map<PartitionId, Long> endOffsets) throws IOException {
         var store = new KafkaReplicaStore(
-                StorageOptions.in(directory),
-                new KafkaTopicConfigRules(Map.of()),
-                KafkaReplicaStore.PRODUCER_EXPIRY,
-                new ManualTime(),
-                true);
+                StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()), new ManualTime());
         assertEquals(
                 Map.of(), store.openAll(endOffsets.isEmpty() ? List.of() : List.of(TOPIC), endOffsets, (_, _) -> {}));
         return store;

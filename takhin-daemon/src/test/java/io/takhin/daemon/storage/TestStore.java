@@ -9,11 +9,12 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.memory.ProducerLimit;
+import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.verify.PartitionDirectory;
@@ -44,7 +45,7 @@ public final class TestStore implements AutoCloseable {
     final ManualTime time = new ManualTime();
     private final KafkaTopicConfigRules rules = new KafkaTopicConfigRules(Map.of());
     private final List<TopicState> topics = new ArrayList<>();
-    private KafkaLogStore store;
+    private KafkaReplicaStore store;
 
     /** Take effect at the next start. */
     long decompressedBytesMax = 32 << 20;
@@ -54,7 +55,7 @@ public final class TestStore implements AutoCloseable {
         store = open(directory);
     }
 
-    private KafkaLogStore open(Path where) throws IOException {
+    private KafkaReplicaStore open(Path where) throws IOException {
         // Tests run maintenance explicitly.
         var usual = StorageOptions.in(where);
         var hour = Duration.ofHours(1);
@@ -63,18 +64,16 @@ public final class TestStore implements AutoCloseable {
                 usual.openThreads(),
                 hour,
                 hour,
-                hour,
-                usual.producerIdExpiry(),
                 usual.maxTransactionTimeout(),
                 usual.cleanerBufferBytes(),
                 decompressedBytesMax,
                 usual.scrubBytesPerSecond());
-        var opened = new KafkaLogStore(options, rules, ProducerLimit.none(), time);
+        var opened = new KafkaReplicaStore(options, rules, time);
         opened.open(topics, (done, total) -> {});
         return opened;
     }
 
-    KafkaLogStore store() {
+    KafkaReplicaStore store() {
         return store;
     }
 
@@ -137,7 +136,7 @@ public final class TestStore implements AutoCloseable {
         Files.move(copy, directory, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    static void copyDirectory(Path from, Path to) throws IOException {
+    public static void copyDirectory(Path from, Path to) throws IOException {
         try (var files = Files.walk(from)) {
             for (var file : files.toList()) {
                 // A temporary file may have disappeared by now; a crash might also leave it or not.
@@ -149,8 +148,35 @@ public final class TestStore implements AutoCloseable {
     }
 
     /** Runs retention now. */
-    void retain() {
-        store.maintenance().retain();
+    void retain() throws IOException {
+        for (var id : store.partitions()) {
+            var log = store.replica(id).orElseThrow();
+            log.trimTo(log.retentionPoint(time.milliseconds()));
+        }
+    }
+
+    /** Advances the start offset of partition 0 durably. */
+    void trim(TopicState topic, long startOffset) throws IOException {
+        store.replica(topic.partition(0)).orElseThrow().trimTo(startOffset);
+        store.syncStartOffsets();
+    }
+
+    /** Validates batches and appends them at the next offsets, whatever their producers; the high watermark stays. */
+    static Outcome<Appended> write(PartitionLog partition, ByteBuffer batches, AppendOrigin origin, int leaderEpoch)
+            throws IOException {
+        var log = (ReplicaLog) partition;
+        var outcome = log.validate(batches, origin);
+        if (!(outcome instanceof Outcome.Done<ReplicaLog.Validated>(var valid))) {
+            return new Outcome.Rejected<>(rejection(outcome));
+        }
+        long base = log.endOffset();
+        long next = base;
+        for (var header : BatchHeader.readAll(valid.batches())) {
+            header.stamp(valid.batches(), next, leaderEpoch);
+            next += header.lastOffsetDelta() + 1;
+        }
+        log.appendHidden(valid.batches());
+        return Outcome.done(new Appended(base, log.endOffset(), valid.appendTimeMs(), log.startOffset(), false));
     }
 
     /** Shuts down cleanly. */
@@ -203,6 +229,12 @@ public final class TestStore implements AutoCloseable {
                 .buffer();
     }
 
+    static ByteBuffer transactional(long producerId, int sequence, String value) {
+        return MemoryRecords.withTransactionalRecords(
+                        Compression.NONE, producerId, (short) 0, sequence, recordsOf(1_700_000_000_000L, value))
+                .buffer();
+    }
+
     public static SimpleRecord[] recordsOf(long timestampMs, String... values) {
         return List.of(values).stream()
                 .map(value -> new SimpleRecord(timestampMs, utf8("k"), utf8(value)))
@@ -215,13 +247,13 @@ public final class TestStore implements AutoCloseable {
 
     /** Appends records and advances the high watermark. */
     static Appended append(PartitionLog log, ByteBuffer batch) throws IOException {
-        var appended = done(log.append(batch, AppendOrigin.CLIENT, 0));
+        var appended = done(write(log, batch, AppendOrigin.CLIENT, 0));
         log.advanceHighWatermark(log.endOffset());
         return appended;
     }
 
     static Rejection refused(PartitionLog log, ByteBuffer batch) throws IOException {
-        return rejection(log.append(batch, AppendOrigin.CLIENT, 0));
+        return rejection(write(log, batch, AppendOrigin.CLIENT, 0));
     }
 
     static <T> T done(Outcome<T> outcome) {

@@ -33,11 +33,8 @@ final class LogEffects {
         if (log.endOffset() != offset) {
             throw new IOException("partition " + log.id() + " ends at " + log.endOffset() + ", not at " + offset);
         }
-        for (var header : append.headers()) {
-            header.stamp(append.batches(), offset, append.leaderEpoch());
-            offset += header.lastOffsetDelta() + 1;
-        }
-        log.appendCommitted(append.batches());
+        log.appendCommitted(append.stamped());
+        offset = append.after().endOffset();
         if (log.endOffset() != offset) {
             throw new IOException(
                     "partition " + log.id() + " ends at " + log.endOffset() + " where " + offset + " is expected");

@@ -4,7 +4,6 @@ import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
-import io.takhin.common.config.Limit;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.DataGroup;
@@ -12,9 +11,7 @@ import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.ChangeOptions;
@@ -31,8 +28,6 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -46,11 +41,6 @@ public final class PartitionRequests {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRequests.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    @Limit(
-            of = "Producers of a partition in a response to DescribeProducers, besides those with recent transactions",
-            value = "those with the lowest ids are omitted")
-    private static final int DESCRIBED_PRODUCERS_MAX = 50_000;
 
     private final PartitionLookup partitions;
     private final RemotePartitions elsewhere;
@@ -118,7 +108,11 @@ public final class PartitionRequests {
                 id,
                 PartitionQuery.Producers::new,
                 PartitionQueryHandler::producers,
-                open -> submit(id, "lookup of producers", () -> Outcome.done(allProducers(open, id))));
+                open -> submit(
+                        id,
+                        "lookup of producers",
+                        () -> Outcome.done(ActiveProducer.all(
+                                open.group().machine().image().producers(id), open.log()))));
     }
 
     /** See {@link io.takhin.daemon.port.Partitions#transactionalProducers}. */
@@ -129,25 +123,6 @@ public final class PartitionRequests {
                 PartitionQueryHandler::producers,
                 open -> submit(
                         id, "lookup of producers", () -> Outcome.done(open.log().producers())));
-    }
-
-    /** The log knows the producers with recent transactions, and the data group all others. */
-    private static List<ActiveProducer> allProducers(PartitionLookup.Open open, PartitionId id) {
-        var all = new TreeMap<Long, ActiveProducer>();
-        for (var entry : open.group().machine().image().producers(id).byId().entrySet()) {
-            var state = entry.getValue();
-            int lastSequence =
-                    state.batches().isEmpty() ? -1 : state.batches().getLast().lastSequence();
-            all.put(
-                    entry.getKey(),
-                    new ActiveProducer(
-                            entry.getKey(), state.epoch(), lastSequence, state.lastSeenMs(), -1, OptionalLong.empty()));
-            if (all.size() > DESCRIBED_PRODUCERS_MAX) {
-                all.pollFirstEntry();
-            }
-        }
-        open.log().producers().forEach(producer -> all.put(producer.producerId(), producer));
-        return List.copyOf(all.values());
     }
 
     /** The state of a partition, from its leader if this node has no replica. */
@@ -177,11 +152,9 @@ public final class PartitionRequests {
                         beforeOffset, how.dryRun(), how.timeout().toMillis()),
                 PartitionQueryHandler::startOffset,
                 open -> {
-                    if (!deletes(open.topic())) {
-                        return refused(new Rejection(
-                                Reason.POLICY_VIOLATION,
-                                "topic " + open.topic().name()
-                                        + " is only compacted: set cleanup.policy to include delete to trim it"));
+                    var refusal = rules.trimRefusal(open.topic());
+                    if (refusal.isPresent()) {
+                        return refused(refusal.get());
                     }
                     return how.dryRun()
                             ? caughtUp(open.group()).thenApply(_ -> wouldStart(open.log(), beforeOffset))
@@ -219,12 +192,6 @@ public final class PartitionRequests {
                 ? Outcome.reject(
                         Reason.OFFSET_OUT_OF_RANGE, "offset " + beforeOffset + " is not in 0 to " + log.highWatermark())
                 : Outcome.done(Math.max(log.startOffset(), beforeOffset == -1 ? log.highWatermark() : beforeOffset));
-    }
-
-    private boolean deletes(TopicState topic) {
-        return rules.effective(topic.configs()).stream()
-                .filter(config -> config.name().equals("cleanup.policy"))
-                .allMatch(config -> config.value().contains("delete"));
     }
 
     @FunctionalInterface

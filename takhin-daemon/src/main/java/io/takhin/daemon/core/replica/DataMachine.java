@@ -75,7 +75,8 @@ public final class DataMachine {
         };
     }
 
-    private static Applied append(DataGroupImage image, int leaderEpoch, AppendEntry entry) {
+    /** Decides an append entry that has been read, or was never encoded. */
+    public static Applied append(DataGroupImage image, int leaderEpoch, AppendEntry entry) {
         var next = image;
         var effects = new ArrayList<LogEffect>(entry.items().size());
         var partitions = new ArrayList<PartitionId>(entry.items().size());
@@ -125,7 +126,8 @@ public final class DataMachine {
         return null;
     }
 
-    private static Applied command(DataGroupImage image, long index, DataCommand command) {
+    /** Decides a command that has been read, or was never encoded. */
+    public static Applied command(DataGroupImage image, long index, DataCommand command) {
         return switch (command) {
             case DataCommand.PlaceTopic(var topic, var metadataIndex) ->
                 image.accepts(topic, metadataIndex)

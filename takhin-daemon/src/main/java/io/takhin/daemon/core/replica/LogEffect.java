@@ -44,7 +44,18 @@ public sealed interface LogEffect {
             int leaderEpoch,
             PartitionState before,
             PartitionState after)
-            implements OnPartition {}
+            implements OnPartition {
+
+        /** Writes the offsets and the leader epoch into the batches, and returns them. */
+        public ByteBuffer stamped() {
+            long offset = before.endOffset();
+            for (var header : headers) {
+                header.stamp(batches, offset, leaderEpoch);
+                offset += header.lastOffsetDelta() + 1;
+            }
+            return batches;
+        }
+    }
 
     /** Advances the start offset. */
     record Trim(PartitionId partition, long startOffset) implements OnPartition {}

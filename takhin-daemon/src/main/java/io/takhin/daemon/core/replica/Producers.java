@@ -93,13 +93,20 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
      * A copy with a batch that is already in the log, whatever the previous state: older records may have been deleted.
      */
     public Producers with(BatchHeader batch, long baseOffset, long nowMs) {
-        return batch.idempotent()
-                ? new Producers(
-                        byId.plus(
-                                batch.producerId(),
-                                ProducerState.after(byId.get(batch.producerId()), batch, baseOffset, nowMs)),
-                        evicted)
-                : this;
+        return with(batch, baseOffset, nowMs, FeatureLevel.NEWEST);
+    }
+
+    /** The same for a data group at a feature level. */
+    public Producers with(BatchHeader batch, long baseOffset, long nowMs, int featureLevel) {
+        if (!batch.idempotent()) {
+            return this;
+        }
+        var state = ProducerState.after(byId.get(batch.producerId()), batch, baseOffset, nowMs);
+        return new Producers(
+                byId.plus(
+                        batch.producerId(),
+                        featureLevel >= FeatureLevel.PRODUCER_EVICTION ? state.inTransactionOf(batch) : state),
+                evicted);
     }
 
     /** A copy without producers that have been idle since before a time, in ms since the epoch. */

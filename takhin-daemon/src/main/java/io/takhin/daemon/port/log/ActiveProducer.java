@@ -1,6 +1,10 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.config.Limit;
+import io.takhin.daemon.core.replica.Producers;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * The state of an idempotent or transactional producer in a log (KIP-98, KIP-664).
@@ -17,4 +21,31 @@ public record ActiveProducer(
         int lastSequence,
         long lastTimestampMs,
         int coordinatorEpoch,
-        OptionalLong txnStartOffset) {}
+        OptionalLong txnStartOffset) {
+    @Limit(
+            of = "Producers of a partition in a response to DescribeProducers, besides those with recent transactions",
+            value = "those with the lowest ids are omitted")
+    private static final int DESCRIBED_PRODUCERS_MAX = 50_000;
+
+    /**
+     * A partition's producers by id. The log knows the producers with recent transactions, and the data group all
+     * others.
+     */
+    public static List<ActiveProducer> all(Producers remembered, PartitionLog log) {
+        var all = new TreeMap<Long, ActiveProducer>();
+        for (var entry : remembered.byId().entrySet()) {
+            var state = entry.getValue();
+            int lastSequence =
+                    state.batches().isEmpty() ? -1 : state.batches().getLast().lastSequence();
+            all.put(
+                    entry.getKey(),
+                    new ActiveProducer(
+                            entry.getKey(), state.epoch(), lastSequence, state.lastSeenMs(), -1, OptionalLong.empty()));
+            if (all.size() > DESCRIBED_PRODUCERS_MAX) {
+                all.pollFirstEntry();
+            }
+        }
+        log.producers().forEach(producer -> all.put(producer.producerId(), producer));
+        return List.copyOf(all.values());
+    }
+}

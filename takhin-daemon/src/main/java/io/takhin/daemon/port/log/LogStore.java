@@ -33,6 +33,9 @@ public interface LogStore extends AutoCloseable {
 
     Set<PartitionId> partitions();
 
+    /** Makes the start offsets of all logs durable. */
+    void syncStartOffsets() throws IOException;
+
     /** Applies a topic's configs to its logs. */
     void configure(TopicState topic);
 

@@ -2,10 +2,7 @@ package io.takhin.daemon.port.log;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.Appended;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -16,13 +13,6 @@ import java.util.List;
 public interface PartitionLog {
 
     PartitionId id();
-
-    /**
-     * Validates batches like a leader (checksum, size, timestamps, keys, producer sequences), assigns the next offsets,
-     * writes offset and epoch into them and appends them. The buffer is changed. Not flushed on return, and the high
-     * watermark does not change.
-     */
-    Outcome<Appended> append(ByteBuffer batches, AppendOrigin origin, int leaderEpoch) throws IOException;
 
     /** Advances the high watermark, which limits reads. It never decreases. */
     void advanceHighWatermark(long offset) throws IOException;
@@ -35,12 +25,6 @@ public interface PartitionLog {
 
     /** Looks up an offset before the high watermark. */
     OffsetAt offsetAt(OffsetQuery query) throws IOException;
-
-    /**
-     * Advances the start offset, in memory and in its checkpoint; rejected beyond the high watermark. Returns the start
-     * offset.
-     */
-    Outcome<Long> trim(long beforeOffset) throws IOException;
 
     /** Syncs everything before the end offset to disk. */
     void flush() throws IOException;

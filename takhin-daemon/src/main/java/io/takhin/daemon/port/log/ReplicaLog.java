@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The log of a partition in a replica of a data group. The leader validates batches once, before they are proposed, and
- * every replica appends them after they are committed. So appended records are removed only by {@link #revertTo}, whose
- * caller appends the same ones again.
+ * The log of a partition in a replica of a data group, or on a standalone node. The leader validates batches once,
+ * before they are proposed, and every replica appends them after they are committed. So appended records are removed
+ * only by {@link #revertTo}, whose caller appends the same ones again.
  */
 public interface ReplicaLog extends PartitionLog {
 
@@ -24,6 +24,9 @@ public interface ReplicaLog extends PartitionLog {
      * first offset is {@link #endOffset}, or a later one if the source of a copy was compacted. Not flushed on return.
      */
     void appendCommitted(ByteBuffer stamped) throws IOException;
+
+    /** Like {@link #appendCommitted}, but readers do not see the batches before {@link #advanceHighWatermark}. */
+    void appendHidden(ByteBuffer stamped) throws IOException;
 
     /**
      * Advances the start offset and deletes segments that are completely before it. Never rejected; never decreases the

@@ -1,6 +1,8 @@
 package io.takhin.daemon.port.log;
 
 import io.takhin.common.model.config.ConfigEntry;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,4 +29,17 @@ public interface TopicConfigRules {
 
     /** The largest record batch that a topic with these configs accepts, in bytes ({@code max.message.bytes}). */
     int batchBytesMax(Map<String, String> configs);
+
+    /** Why a client must not delete the records of a topic; empty if it may. */
+    default Optional<Rejection> trimRefusal(TopicState topic) {
+        boolean deletes = effective(topic.configs()).stream()
+                .filter(config -> config.name().equals("cleanup.policy"))
+                .allMatch(config -> config.value().contains("delete"));
+        return deletes
+                ? Optional.empty()
+                : Optional.of(new Rejection(
+                        Rejection.Reason.POLICY_VIOLATION,
+                        "topic " + topic.name()
+                                + " is only compacted: set cleanup.policy to include delete to trim it"));
+    }
 }

@@ -9,9 +9,7 @@ import java.time.Duration;
  * @param directory the directory of all logs, {@code <data>/logs}; owned by one process
  * @param openThreads number of logs opened in parallel at start-up
  * @param checkpointInterval how often recovery points are written; after a crash, everything after them is read again
- * @param retentionInterval how often retention runs
  * @param cleanerInterval how often compaction runs
- * @param producerIdExpiry producer ids expire after this time without a batch
  * @param maxTransactionTimeout maximum duration of a transaction
  * @param cleanerBufferBytes memory for the key table of compaction; 24 bytes for each key
  * @param decompressedBytesMax maximum size of one batch after decompression; larger batches are rejected, and a log
@@ -22,9 +20,7 @@ public record StorageOptions(
         Path directory,
         int openThreads,
         Duration checkpointInterval,
-        Duration retentionInterval,
         Duration cleanerInterval,
-        Duration producerIdExpiry,
         Duration maxTransactionTimeout,
         int cleanerBufferBytes,
         long decompressedBytesMax,
@@ -37,9 +33,7 @@ public record StorageOptions(
                 // After a kill they wait for syncs more than for a processor.
                 Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 16, 32),
                 Duration.ofSeconds(30),
-                Duration.ofMinutes(1),
                 Duration.ofSeconds(15),
-                Duration.ofDays(1),
                 Duration.ofMinutes(15),
                 16 << 20,
                 32 << 20,

@@ -84,7 +84,7 @@ public final class AppendValidator {
                         config.messageTimestampBeforeMaxMs,
                         config.messageTimestampAfterMaxMs,
                         RecordBatch.NO_PARTITION_LEADER_EPOCH,
-                        LogAppender.kafkaOrigin(origin))
+                        kafkaOrigin(origin))
                 .validateMessagesAndAssignOffsets(PrimitiveRef.ofLong(0), UnmeteredValidation.INSTANCE, buffers.get());
     }
 
@@ -96,5 +96,12 @@ public final class AppendValidator {
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
         parts.forEach(part -> whole.put(part.duplicate()));
         return whole.flip();
+    }
+
+    private static org.apache.kafka.storage.internals.log.AppendOrigin kafkaOrigin(AppendOrigin origin) {
+        return switch (origin) {
+            case CLIENT -> org.apache.kafka.storage.internals.log.AppendOrigin.CLIENT;
+            case COORDINATOR -> org.apache.kafka.storage.internals.log.AppendOrigin.COORDINATOR;
+        };
     }
 }

@@ -1,14 +1,9 @@
 package io.takhin.daemon.storage.log;
 
-import static io.takhin.daemon.core.Rejection.Reason.OUT_OF_ORDER_SEQUENCE;
-import static io.takhin.daemon.core.Rejection.Reason.POLICY_VIOLATION;
 import static io.takhin.daemon.core.Rejection.Reason.UNKNOWN_PARTITION;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;
@@ -18,13 +13,10 @@ import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.storage.segment.ReleasableSegments;
 import io.takhin.daemon.storage.verify.LogVerifier;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.LocalLog;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 
 /**
@@ -33,7 +25,7 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
  * <p>After opening, the high watermark is the start offset; the owner of the log knows what is committed and advances
  * it. Calling threads must not be interrupted: Java closes a file when an interrupted thread accesses it.
  */
-public sealed class KafkaPartitionLog implements PartitionLog permits KafkaReplicaLog {
+public abstract sealed class KafkaPartitionLog implements PartitionLog permits KafkaReplicaLog {
 
     private final PartitionId id;
     private final UnifiedLog log;
@@ -42,14 +34,12 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
     private final LeaderEpochFile epochs;
     private final LogTasks tasks;
     private final SegmentWriteback writeback;
-    private final LogAppender appender;
-    private final Checkpoints checkpoints;
+
     private final SegmentChanges changes;
     private final LogVerifier verifier;
     private final LogReader reader;
-    private final RetriedBatches retriedBatches;
 
-    public KafkaPartitionLog(PartitionId id, LogOpener.Opened opened, LogAppender appender, Checkpoints checkpoints) {
+    KafkaPartitionLog(PartitionId id, LogOpener.Opened opened, Checkpoints checkpoints) {
         this.id = id;
         this.log = opened.log();
         this.local = opened.local();
@@ -57,18 +47,13 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
         this.epochs = opened.epochs();
         this.tasks = opened.tasks();
         this.writeback = opened.writeback();
-        this.appender = appender;
-        this.checkpoints = checkpoints;
         this.changes = new SegmentChanges(id, log, tasks, checkpoints);
         this.verifier = changes.verifier();
         this.reader = new LogReader(log, verifier);
-        this.retriedBatches = new RetriedBatches(log, verifier);
     }
 
     /** What the store persists about each log. */
     public interface Checkpoints {
-        /** Called after the start offset has advanced. Returns once the new one is durable. */
-        void startOffsetMoved() throws IOException;
 
         /**
          * Runs a truncation while no checkpoint is written. First lowers the recovery point on disk to {@code offset}.
@@ -107,33 +92,6 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
     }
 
     @Override
-    public Outcome<Appended> append(ByteBuffer batches, AppendOrigin origin, int leaderEpoch) throws IOException {
-        var outcome = appendNew(batches, origin, leaderEpoch);
-        if (outcome instanceof Outcome.Rejected<Appended>(var refusal) && refusal.reason() == OUT_OF_ORDER_SEQUENCE) {
-            // Not under the lock: the verifier takes it to rebuild an index.
-            return findRetried(batches).map(Outcome::done).orElse(outcome);
-        }
-        return outcome;
-    }
-
-    private Optional<Appended> findRetried(ByteBuffer batches) throws IOException {
-        try {
-            return retriedBatches.find(batches);
-        } catch (KafkaStorageException e) {
-            throw failed("lookup of a retried batch", e);
-        }
-    }
-
-    private Outcome<Appended> appendNew(ByteBuffer batches, AppendOrigin origin, int leaderEpoch) throws IOException {
-        try {
-            return changes.unlessDeleted(() -> appender.append(log, tasks, batches, origin, leaderEpoch))
-                    .orElseGet(this::deletedTopic);
-        } catch (KafkaStorageException e) {
-            throw failed("append at offset " + log.logEndOffset(), e);
-        }
-    }
-
-    @Override
     public void advanceHighWatermark(long offset) throws IOException {
         if (offset > log.highWatermark()) {
             var end = log.logEndOffsetMetadata();
@@ -141,11 +99,13 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
                 throw new IllegalArgumentException(
                         "high watermark " + offset + " is beyond the end offset " + end.messageOffset + " of " + id);
             }
-            if (offset < end.messageOffset) {
+            if (offset == end.messageOffset) {
+                log.updateHighWatermark(end);
+            } else {
                 // Kafka reads the segment here to find the position.
                 verifier.check(offset, -1, 1);
+                log.updateHighWatermark(offset);
             }
-            log.updateHighWatermark(offset);
         }
     }
 
@@ -168,23 +128,6 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
         } catch (KafkaStorageException e) {
             throw failed("lookup of an offset", e);
         }
-    }
-
-    @Override
-    public Outcome<Long> trim(long beforeOffset) throws IOException {
-        if (beforeOffset < 0 || beforeOffset > log.highWatermark()) {
-            return reader.outOfRange(beforeOffset);
-        }
-        if (!log.config().delete) {
-            return Outcome.reject(POLICY_VIOLATION, "records can be trimmed only if cleanup.policy includes delete");
-        }
-        try {
-            log.maybeIncrementLogStartOffset(beforeOffset, LogStartOffsetIncrementReason.ClientRecordDeletion);
-        } catch (KafkaStorageException e) {
-            throw failed("trim to offset " + beforeOffset, e);
-        }
-        checkpoints.startOffsetMoved();
-        return Outcome.done(log.logStartOffset());
     }
 
     @Override
@@ -259,19 +202,6 @@ public sealed class KafkaPartitionLog implements PartitionLog permits KafkaRepli
     @Override
     public List<ActiveProducer> producers() {
         return log.activeProducers().stream().map(ActiveProducers::of).toList();
-    }
-
-    /**
-     * Reads the state of the producers from the log. There must be no concurrent appends.
-     *
-     * @param nowMs the time of their last batch, in ms since the epoch
-     */
-    public Producers recordedProducers(long nowMs) throws IOException {
-        try {
-            return RecordedProducers.read(log, verifier, nowMs);
-        } catch (KafkaStorageException e) {
-            throw failed("lookup of producers", e);
-        }
     }
 
     @Override

@@ -31,11 +31,10 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
     public KafkaReplicaLog(
             PartitionId id,
             LogOpener.Opened opened,
-            LogAppender appender,
             Checkpoints checkpoints,
             AppendValidator validator,
             Supplier<LogConfig> requestedConfig) {
-        super(id, opened, appender, checkpoints);
+        super(id, opened, checkpoints);
         this.validator = validator;
         this.requestedConfig = requestedConfig;
     }
@@ -47,6 +46,15 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
 
     @Override
     public void appendCommitted(ByteBuffer stamped) throws IOException {
+        appendHidden(stamped);
+        unified().updateHighWatermark(unified().logEndOffsetMetadata());
+    }
+
+    @Override
+    public void appendHidden(ByteBuffer stamped) throws IOException {
+        if (changes().isDeleted()) {
+            throw new IOException("the log of partition " + id() + " was deleted");
+        }
         try {
             for (int at = stamped.position(); at < stamped.limit(); ) {
                 int size = (int) BatchFormat.sizeAt(stamped, at);
@@ -56,7 +64,6 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
                 append(MemoryRecords.readableRecords(stamped.slice(at, size)));
                 at += size;
             }
-            unified().updateHighWatermark(unified().logEndOffsetMetadata());
         } catch (KafkaException e) {
             throw failed("append at offset " + endOffset(), e);
         }

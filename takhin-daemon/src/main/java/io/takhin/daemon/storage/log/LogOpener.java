@@ -12,6 +12,7 @@ import io.takhin.daemon.storage.verify.PartitionDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,23 +34,26 @@ public final class LogOpener {
     /** Unused: {@link LogScheduler} ignores the task with this interval. */
     private static final int PRODUCER_CHECK_INTERVAL_MS = 600_000;
 
+    /**
+     * {@code DataMachine} decides about producers. The logs keep only transactional ones, for the last stable offset
+     * and the checks of markers. Those with an open transaction do not expire.
+     */
+    private static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
+
     private final StorageOptions options;
     private final KafkaTopicConfigRules rules;
     private final Time time;
-    private final boolean transactionalOnly;
+
     private final FailedLogDirectories failures = new FailedLogDirectories();
     private final BrokerTopicStats stats = new BrokerTopicStats();
     private final ProducerStateManagerConfig producers;
 
-    /** With {@code transactionalOnly}, the logs keep no state of producers that are only idempotent. */
-    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time, boolean transactionalOnly) {
-        this.transactionalOnly = transactionalOnly;
+    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
         this.options = options;
         this.rules = rules;
         this.time = time;
         // The protocol handlers verify that a transaction is open on its coordinator (KIP-890).
-        this.producers = new ProducerStateManagerConfig(
-                Math.toIntExact(options.producerIdExpiry().toMillis()), false);
+        this.producers = new ProducerStateManagerConfig(Math.toIntExact(PRODUCER_EXPIRY.toMillis()), false);
     }
 
     /** Allows operations on a topic whose directory has failed. */
@@ -114,12 +118,7 @@ public final class LogOpener {
         var tasks = new LogTasks(scheduler);
         var epochs = new LeaderEpochFileCache(name, epochFile, tasks);
         var producerStates = new ProducerStates(
-                name,
-                directory,
-                Math.toIntExact(options.maxTransactionTimeout().toMillis()),
-                producers,
-                time,
-                transactionalOnly);
+                name, directory, Math.toIntExact(options.maxTransactionTimeout().toMillis()), producers, time);
         var current = new AtomicReference<Supplier<LogConfig>>(() -> config);
         var segments = new ReleasableSegments(
                 name, () -> Objects.requireNonNull(current.get()).get(), time);

@@ -13,14 +13,13 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 
 /**
- * The producers of a log. While the log is loaded, snapshots are written without a sync: after a power failure, Kafka
- * ignores a damaged one, and a missing one is replaced by reading the log's batches.
+ * The transactional producers of a log; the state of its data group has all producers, in less memory. While the log is
+ * loaded, snapshots are written without a sync: after a power failure, Kafka ignores a damaged one, and a missing one
+ * is replaced by reading the log's batches.
  */
 final class ProducerStates extends ProducerStateManager {
 
     private final TopicPartition partition;
-    /** Whether only transactional producers are kept, because the data group remembers the others in less memory. */
-    private final boolean transactionalOnly;
 
     private volatile boolean loading = true;
 
@@ -29,12 +28,10 @@ final class ProducerStates extends ProducerStateManager {
             File directory,
             int transactionTimeoutMsMax,
             ProducerStateManagerConfig config,
-            Time time,
-            boolean transactionalOnly)
+            Time time)
             throws IOException {
         super(partition, directory, transactionTimeoutMsMax, config, time);
         this.partition = partition;
-        this.transactionalOnly = transactionalOnly;
     }
 
     /** Called when the log is loaded. */
@@ -50,9 +47,7 @@ final class ProducerStates extends ProducerStateManager {
                 || entry.coordinatorEpoch() >= 0
                 || entry.lastDataOffset() < 0
                 || !appended.startedTransactions().isEmpty();
-        if (!transactionalOnly
-                || transactional
-                || lastEntry(appended.producerId()).isPresent()) {
+        if (transactional || lastEntry(appended.producerId()).isPresent()) {
             super.update(appended);
         }
     }

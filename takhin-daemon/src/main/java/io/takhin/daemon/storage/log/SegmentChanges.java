@@ -78,7 +78,7 @@ public final class SegmentChanges {
     }
 
     /** Runs a change while no append runs and no index is rebuilt. */
-    void withWriteLock(Runnable change) {
+    public void withWriteLock(Runnable change) {
         writeLock.lock();
         try {
             change.run();

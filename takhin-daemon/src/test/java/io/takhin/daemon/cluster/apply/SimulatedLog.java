@@ -4,7 +4,6 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -204,7 +203,7 @@ final class SimulatedLog implements ReplicaLog {
     }
 
     @Override
-    public Outcome<Appended> append(ByteBuffer batches, AppendOrigin origin, int leaderEpoch) {
+    public void appendHidden(ByteBuffer stamped) {
         throw new UnsupportedOperationException();
     }
 
@@ -215,11 +214,6 @@ final class SimulatedLog implements ReplicaLog {
 
     @Override
     public OffsetAt offsetAt(OffsetQuery query) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Outcome<Long> trim(long beforeOffset) {
         throw new UnsupportedOperationException();
     }
 

@@ -140,4 +140,9 @@ final class SimulatedLogs implements ReplicaStore {
     public void close() {
         open.clear();
     }
+
+    @Override
+    public void syncStartOffsets() {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -1,0 +1,118 @@
+package io.takhin.daemon.direct;
+
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Issues the commands that the leader of a data group would propose, and writes the {@link ProducerSnapshot}. All tasks
+ * run on one thread, and each waits until the workers have applied its commands.
+ */
+final class DataMaintenance {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataMaintenance.class);
+
+    /** After a crash, the batches of about this long are read again. */
+    private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    private final DirectSettings settings;
+    private final DirectPorts ports;
+    private final AppendWorkers workers;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("takhin-maintenance-0").factory());
+
+    /** The images in the newest snapshot. */
+    private List<DataGroupImage> saved = List.of();
+
+    DataMaintenance(DirectSettings settings, DirectPorts ports, AppendWorkers workers) {
+        this.settings = settings;
+        this.ports = ports;
+        this.workers = workers;
+    }
+
+    /** Writes a snapshot at once, because the old one may describe records that the logs no longer have. */
+    void start() {
+        snapshot();
+        every(CHECK_INTERVAL, "follow the metadata", this::followMetadata);
+        every(
+                CHECK_INTERVAL,
+                "evict producers",
+                () -> workers.memory().eviction().ifPresent(workers::apply));
+        every(settings.expiry().checkInterval(), "retention", this::retain);
+        every(settings.expiry().checkInterval(), "forget producers", this::forget);
+        every(SNAPSHOT_INTERVAL, "snapshot", this::snapshot);
+    }
+
+    private void every(Duration interval, String name, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.atError().addKeyValue("task", name).setCause(e).log("A background task failed");
+            }
+        };
+        var _ = thread.scheduleWithFixedDelay(guarded, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void followMetadata() {
+        // The images first: a topic that they have and the later metadata lacks is deleted.
+        var images = workers.images();
+        var metadata = ports.store().image();
+        if (images.stream().anyMatch(image -> image.featureLevel() < metadata.featureLevel())) {
+            workers.apply(new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
+        }
+        images.stream()
+                .flatMap(image -> image.topics().stream())
+                .map(placed -> placed.topic().id())
+                .filter(id -> metadata.topic(id).isEmpty())
+                .distinct()
+                .forEach(id -> workers.apply(new DataCommand.DropTopic(id, 0)));
+    }
+
+    private void retain() {
+        var logs = ports.logs().partitions().stream().flatMap(id -> ports.logs().replica(id).stream());
+        ports.retention().expired(logs, ports.clock().millis()).ifPresent(workers::apply);
+    }
+
+    private void forget() {
+        workers.images().stream()
+                .flatMap(image ->
+                        workers
+                                .memory()
+                                .expired(
+                                        image,
+                                        settings.expiry().producers(),
+                                        ports.clock().millis())
+                                .stream())
+                .findFirst()
+                .ifPresent(workers::apply);
+    }
+
+    /** Writes a snapshot if anything has changed. After a failure the previous one stays valid. */
+    void snapshot() {
+        var images = workers.images();
+        if (!images.equals(saved)) {
+            try {
+                ports.producers().write(images, ports.logs());
+                saved = images;
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("Could not write the snapshot of the producers");
+            }
+        }
+    }
+
+    /** Waits for the running task, without an interrupt, which would close files. False after the timeout. */
+    boolean stop(Duration timeout) throws InterruptedException {
+        thread.shutdown();
+        return thread.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,187 @@
+package io.takhin.daemon.direct;
+
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.json.JsonFormatException;
+import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.Producers;
+import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.port.log.ReplicaStore;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the state of a standalone node's partitions across restarts, as snapshots and the Raft log do in a cluster. The
+ * file has the state of each partition at some offset up to which its log is on disk. Recovery starts from that state
+ * and replays the headers of the later batches.
+ *
+ * <pre>u32 CRC32C of the rest | JSON: {"version": 1, "workers": [a {@link DataSnapshot} for each append worker]}</pre>
+ *
+ * <p>The file is disposable. Without it, as in a directory of the previous release, all batches whose timestamps are
+ * more recent than the expiry of producers are replayed. Thread-safe, but only one thread may write at a time.
+ *
+ * @param file the file in the data directory
+ */
+public record ProducerSnapshot(Path file) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshot.class);
+    private static final int VERSION = 1;
+    private static final int READ_BYTES = 1 << 20;
+
+    private record Content(int version, List<DataSnapshot> workers) {}
+
+    /** The snapshot of a data directory. */
+    public static ProducerSnapshot in(Path data) {
+        return new ProducerSnapshot(data.resolve("meta").resolve("producers"));
+    }
+
+    /** Flushes the logs that the images describe, and then replaces the file. */
+    void write(List<DataGroupImage> images, ReplicaStore logs) throws IOException {
+        var workers = new ArrayList<DataSnapshot>();
+        var all = new ArrayList<PartitionId>();
+        for (var image : images) {
+            var used = used(image);
+            all.addAll(used);
+            workers.add(new DataSnapshot(image.group(), DataSnapshot.partitions(image, used), image.featureLevel()));
+        }
+        var failures = logs.flush(all);
+        if (!failures.isEmpty()) {
+            throw new IOException(
+                    "could not flush a log", failures.values().iterator().next());
+        }
+        var json = RecordJson.toBytes(new Content(VERSION, workers));
+        DurableFiles.replace(
+                file,
+                ByteBuffer.allocate(Integer.BYTES + json.length)
+                        .putInt(checksum(json))
+                        .put(json)
+                        .array());
+    }
+
+    private static List<PartitionId> used(DataGroupImage image) {
+        return image.partitions()
+                .filter(id -> image.partition(id).endOffset() > 0)
+                .toList();
+    }
+
+    private static int checksum(byte[] json) {
+        var crc = new CRC32C();
+        crc.update(json);
+        return (int) crc.getValue();
+    }
+
+    /**
+     * Recovers the state of all partitions that have had records. The high watermarks of their logs must be at the end.
+     *
+     * @param expiry how long idle producers are remembered
+     * @param nowMs the time that replayed producers were last seen, in ms since the epoch
+     */
+    public Map<PartitionId, PartitionState> recover(ReplicaStore logs, int featureLevel, Duration expiry, long nowMs) {
+        var saved = read();
+        var states = new ConcurrentHashMap<PartitionId, PartitionState>();
+        logs.forEach(logs.partitions(), id -> {
+            var log = logs.replica(id).orElseThrow();
+            if (log.endOffset() == 0) {
+                return;
+            }
+            Producers producers;
+            try {
+                var known = saved.map(all -> all.getOrDefault(id, PartitionState.EMPTY))
+                        .filter(state ->
+                                state.endOffset() >= log.startOffset() && state.endOffset() <= log.endOffset());
+                long from = known.isPresent()
+                        ? known.get().endOffset()
+                        : log.offsetAt(new OffsetQuery.AtTime(nowMs - expiry.toMillis()))
+                                .offset();
+                producers = from < 0
+                        ? Producers.NONE
+                        : replay(log, from, known.orElse(PartitionState.EMPTY).producers(), featureLevel, nowMs);
+            } catch (IOException e) {
+                // An outdated state would refuse the next batches. Unknown producers continue with any sequence number.
+                producers = Producers.NONE;
+                LOG.atError()
+                        .addKeyValue("partition", id)
+                        .setCause(e)
+                        .log("Could not read the producers of a partition; retried batches may be written twice");
+            }
+            states.put(id, new PartitionState(log.startOffset(), log.endOffset(), producers));
+        });
+        return states;
+    }
+
+    private Optional<Map<PartitionId, PartitionState>> read() {
+        try {
+            var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+            int expected = bytes.getInt();
+            var json = new byte[bytes.remaining()];
+            bytes.get(json);
+            if (checksum(json) != expected) {
+                throw new IOException("invalid checksum");
+            }
+            var content = RecordJson.read(json, Content.class, RecordJson.Unknown.IGNORE);
+            if (content.version() != VERSION) {
+                throw new IOException("unsupported version " + content.version());
+            }
+            var states = new HashMap<PartitionId, PartitionState>();
+            for (var worker : content.workers()) {
+                var image = worker.image();
+                used(image).forEach(id -> states.put(id, image.partition(id)));
+            }
+            return Optional.of(states);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException | BufferUnderflowException | JsonFormatException e) {
+            LOG.atWarn()
+                    .addKeyValue("path", file)
+                    .setCause(e)
+                    .log("The snapshot of the producers is unusable; reading them from the partition logs");
+            return Optional.empty();
+        }
+    }
+
+    private static Producers replay(ReplicaLog log, long from, Producers known, int featureLevel, long nowMs)
+            throws IOException {
+        var producers = known;
+        for (long next = from; next < log.endOffset(); ) {
+            var outcome = log.read(new ReadRequest(next, READ_BYTES, true, Isolation.READ_UNCOMMITTED));
+            if (!(outcome instanceof Outcome.Done<ReadResult>(var result))) {
+                throw new IOException("can't read at offset " + next + ": " + outcome);
+            }
+            var bytes = ByteBuffer.allocate(result.records().sizeBytes());
+            result.records().read(bytes, 0);
+            bytes.clear().limit(BatchHeader.endOfWhole(bytes));
+            if (!bytes.hasRemaining()) { // Compaction has removed the rest.
+                break;
+            }
+            for (var header : BatchHeader.readAll(bytes)) {
+                long base = bytes.getLong(header.position());
+                producers = producers.with(header, base, nowMs, featureLevel);
+                next = base + header.lastOffsetDelta() + 1;
+            }
+        }
+        return producers;
+    }
+}
