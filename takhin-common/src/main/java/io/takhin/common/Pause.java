@@ -5,8 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The only wait for a time instead of an event: for an interval that the user asked for, a backoff, or a quota. An
- * architecture test lists its callers.
+ * Waits for a fixed time instead of an event: for an interval that the user has requested, a backoff, or a quota. It is the only such wait, and an architecture test lists its callers.
  */
 public final class Pause {
 

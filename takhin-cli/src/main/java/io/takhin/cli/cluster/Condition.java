@@ -32,8 +32,7 @@ sealed interface Condition {
     }
 
     /**
-     * The reasons of the health that these conditions wait for. The listeners of the nodes differ throughout a rolling
-     * change of them, whose steps have to wait for the replicas.
+     * The health problems that keep these conditions from holding. Differing listeners are not among them: the nodes differ throughout a rolling change of their listeners, and each step of such a change has to wait for the replicas.
      */
     private static List<Health.Reason> problems(WatchUpdate state) {
         return state.health().reasons().stream()

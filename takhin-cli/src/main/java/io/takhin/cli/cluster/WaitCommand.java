@@ -89,7 +89,7 @@ public record WaitCommand(Clients clients) implements Command {
             if (leftNs <= 0) {
                 throw tooLate(condition.getKey(), invocation, progress.observed);
             }
-            // Each time a new client: the UNIX socket of a daemon that is starting may not exist yet.
+            // Each attempt uses a new client, because the UNIX socket of a daemon that is starting may not exist yet.
             try (var client = clients.open(invocation.globals())) {
                 watch(client, condition.getValue(), Duration.ofNanos(leftNs), progress);
             }

@@ -85,7 +85,8 @@ public final class NodeClients implements AutoCloseable {
     private AdminClient open(NodeInfo node) {
         // A node that has been down since the answering one started has not reported its address.
         boolean isKnown = !node.admin().isEmpty();
-        // The same loopback address is one of another machine: nodes of one machine differ in their ports.
+        // Another node has the same loopback address as this one, so it is on another machine: nodes on one machine
+        // have different ports.
         boolean isElsewhere = isKnown
                 && node.admin().equals(answeringAt)
                 && HostPort.parse(node.admin()).isLoopback();

@@ -90,7 +90,9 @@ public record TopicDescribeCommand(Clients clients) implements Command {
         }
     }
 
-    /** A cluster that has grown since has a replica on each new voter, too. */
+    /**
+     * The replication factor to show. It exceeds the requested one if the cluster has grown since and each new voter has a replica.
+     */
     private static String replicationFactor(TopicDescription topic) {
         int replicas = topic.partitions().stream()
                 .mapToInt(partition -> partition.replicas().size())

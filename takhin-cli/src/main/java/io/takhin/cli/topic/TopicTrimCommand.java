@@ -91,7 +91,9 @@ public record TopicTrimCommand(Clients clients) implements Command {
         return clients.call(invocation, AdminMethods.TOPIC_TRIM, request);
     }
 
-    /** Trims each partition to its offset in the plan: the option can mean more records by now. */
+    /**
+     * Trims each partition to its offset in the confirmed plan, because an option such as {@code end} may cover more records by now.
+     */
     private TopicTrim.Reply trim(Invocation invocation, TopicTrim.Reply plan) {
         var clock = invocation.console().nanoTime();
         long endNs = clock.getAsLong() + invocation.globals().timeoutOrDefault().toNanos();

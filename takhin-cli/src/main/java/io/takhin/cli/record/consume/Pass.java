@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one stream reads. With {@code --tail}, further passes read a partition back until it has enough records:
- * transactions and compaction leave offsets without a record.
+ * The ranges of offsets that one stream reads. With {@code --tail}, a range may have fewer records than offsets because of transaction markers and compaction, so further passes read earlier ranges until there are enough records.
  *
  * @param offsets number of offsets that it reads of each partition, 0 without {@code --tail}
  * @param missing number of records to find in each partition, 0 without {@code --tail}
  */
 record Pass(ConsumeRequest request, long offsets, long missing) {
 
-    /** A transaction has at least one record for its marker, so that most topics need only one pass. */
+    /**
+     * The first pass reads this many offsets for each wanted record. Each transaction marker follows at least one record, so most topics need only one pass.
+     */
     private static final int FIRST_FACTOR = 2;
 
     private static final int GROWTH = 4;

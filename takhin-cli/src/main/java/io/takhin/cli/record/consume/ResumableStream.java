@@ -17,12 +17,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * A stream of records that survives its node: after a lost connection or a failed disk it continues at the next offset
- * of each partition, at any node. Used by one thread.
+ * A stream of records that survives the failure of its node. After a lost connection or a failed disk it reconnects to any node and resumes at the next offset of each partition. Used by one thread.
  */
 final class ResumableStream implements AutoCloseable {
 
-    /** How long to look for a node, as for an acknowledgement of produce. */
+    /**
+     * How long to try to reconnect; as long as {@code produce} waits for an acknowledgement.
+     */
     private static final Duration LOST_MAX = Duration.ofMinutes(2);
 
     private static final long BACKOFF_FIRST_MS = 50;
@@ -37,7 +38,9 @@ final class ResumableStream implements AutoCloseable {
     private ConsumeStream stream;
     private long openedNs = System.nanoTime();
 
-    /** Until when to look for a node. Extended once a stream has lasted {@link #BACKOFF_MAX_MS}. */
+    /**
+     * The deadline for reconnecting. It is extended once a stream has stayed open for {@link #BACKOFF_MAX_MS}.
+     */
     private long endNs = openedNs + LOST_MAX.toNanos();
 
     private long backoffMs = BACKOFF_FIRST_MS;
@@ -73,7 +76,9 @@ final class ResumableStream implements AutoCloseable {
         next[range] = Math.max(next[range], offset + 1);
     }
 
-    /** As {@link ConsumeStream#next}; fails with an error that can be retried only after two minutes. */
+    /**
+     * Like {@link ConsumeStream#next}, but reconnects after a retriable error, and throws it only if that has not succeeded within two minutes.
+     */
     Optional<Frame.Batches> next(Duration timeout) throws InterruptedException {
         try {
             return stream.next(timeout);

@@ -14,12 +14,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 
 /**
- * Commits offsets. Automatically those of all records written to standard output; manually those that a line on
- * standard input acknowledges, the oldest record first.
+ * Commits the offsets of a consumer group. In automatic mode, it commits all records that were written to standard output. In manual mode, each line on standard input acknowledges the oldest unacknowledged record.
  */
 final class Commits {
 
-    /** Records without an acknowledgement, after which no more are read. */
+    /**
+     * Maximum number of unacknowledged records. No more are read until some are acknowledged.
+     */
     private static final int PENDING_MAX = 100_000;
 
     /**

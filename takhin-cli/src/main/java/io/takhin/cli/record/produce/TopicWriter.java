@@ -81,7 +81,9 @@ final class TopicWriter implements AutoCloseable {
         checkRefusal();
     }
 
-    /** Maintains the stream; called when there is nothing to send. Continues a reconnect that was interrupted. */
+    /**
+     * Checks the stream when there is nothing to send, and resumes a reconnect that was interrupted.
+     */
     void checkOn() throws InterruptedException {
         checkRefusal();
         var interruption = inFlight.takeInterruption();
