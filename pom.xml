@@ -695,7 +695,7 @@
           </includes>
           <excludedGroups>${test.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <!-- One for each processor of a small machine. -->
+          <!-- One for each core of a small machine. -->
           <forkCount>2</forkCount>
           <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
           <properties>

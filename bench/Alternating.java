@@ -14,7 +14,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Writes records of 1,000 bytes at a steady rate to two clusters in turn, so that both see the same changes of the
  * machine's speed: {@code Alternating TOPIC MB_PER_SECOND ROUNDS NAME BOOTSTRAP PIDS NAME BOOTSTRAP PIDS}. A round has
  * three windows of 10 s for the first cluster and one for the second. Prints an empty line after the warm-up, and at the
- * end the times until records were acknowledged and the processor time of the nodes.
+ * end the times until records were acknowledged and the CPU time of the nodes.
  */
 final class Alternating {
     private static final int WINDOW_SECONDS = 10;
@@ -109,7 +109,7 @@ final class Alternating {
         double percentMs = windows.size() * (WINDOW_SECONDS - SKIPPED_SECONDS) * 10;
         return """
                 %s
-                  processor time, %% of a core: busiest node %.1f, other nodes %.1f
+                  CPU time, %% of a core: busiest node %.1f, other nodes %.1f
                   acknowledged after, ms: p50 %.1f, p99 %.1f
                   p99 of %d windows, ms: median %.1f, quartiles %.1f and %.1f; in order: %s
                 """.formatted(

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What a continuous backup costs under a steady load: processor time, and the time until records are acknowledged.
+# What a continuous backup costs under a steady load: CPU time, and the time until records are acknowledged.
 #   continuous-backup.sh [STORE] [ROUNDS] [MB_PER_SECOND] [PORT]     default: memory, 26 rounds of 40 s, 25 MB/s (20.5 GB), ports from 27000
 # Two clusters of three nodes get the load in turn: 30 s the one with a backup, 10 s the one without. STORE is one of:
 #   memory   a directory in /dev/shm, in place of a store on another machine; records are deleted there after a minute
@@ -29,7 +29,7 @@ start() { # PORT URL
   "$takhin" topic create load --partitions 6 -c segment.bytes=$((64 << 20)) -c retention.bytes=$((64 << 20)) >/dev/null
 }
 
-# The processor time of each node's backup threads, in ms: a line for each node.
+# The CPU time of each node's backup threads, in ms: a line for each node.
 backup_ms() {
   local pid
   for pid in "${takhin_pids[@]}"; do

@@ -2,7 +2,7 @@
 # Clusters of more than three nodes on one machine. Needs root and control groups of version 1, which limit each node's disk and memory.
 #   placement.sh [CASE...]     capacity, growth, small; default: all
 #     capacity   the throughput of three nodes and of six
-#     growth     under load: a fourth node is added; a fifth one is killed for good while it copies; a leader is killed
+#     growth     under load: a fourth node is added; a fifth one is killed permanently while it copies; a leader is killed
 #     small      ten nodes in 150 MB of memory each
 #   DISK_MB_PER_SECOND   what each node can write (default: 10)
 #   LOAD_SECONDS         how long a throughput is measured (default: 45)

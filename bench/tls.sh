@@ -39,7 +39,7 @@ for id in 1 2 3; do
   printf 'kafka: {listeners: {tls: {listen: "127.0.0.1:%d", protocol: ssl}}}\n' $((28030 + id)) >"$bench_dir/tls$id.yaml"
 done
 start 28000 --cluster-key-file "$bench_dir/cluster.pem" --config "$bench_dir/tls@.yaml"
-# The first leader installs the authority soon after the nodes are ready.
+# The first leader installs the CA soon after the nodes are ready.
 for ((tries = 0; tries < 60; tries++)); do
   "$takhin" security ca >"$bench_dir/ca.pem" 2>/dev/null && break
   sleep 0.5

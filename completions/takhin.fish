@@ -19,7 +19,7 @@ function __takhin_words
                 'health' 'check the health of the cluster' \
                 'wait' 'wait for a condition' \
                 'top' 'show nodes, topics and latencies, live' \
-                'ui' 'open the cluster\'s page in a browser' \
+                'ui' 'open the web UI in a browser' \
                 'check' 'measure the performance of a cluster' \
                 'debug' 'collect diagnostics' \
                 'members' 'list members with role and lag' \
@@ -112,7 +112,7 @@ function __takhin_words
         case 'security'
             printf '%s\t%s\n' \
                 'status' 'show the cluster\'s security settings' \
-                'ca' 'print the certificate of the cluster\'s authority' \
+                'ca' 'print the certificate of the cluster\'s CA' \
                 'new-cluster' 'create the key of a new cluster' \
                 'join-token' 'create a token for a new node to join' \
                 'close' 'secure a running cluster step by step' \
@@ -138,7 +138,7 @@ function __takhin_words
                 'restore' 'create a new cluster from a snapshot file'
         case 'recover'
             printf '%s\t%s\n' \
-                'group' 'continue partitions most of whose nodes are lost for good' \
+                'group' 'recover partitions that permanently lost their majority' \
                 'inspect' 'compare the Raft logs of stopped nodes' \
                 'force' 'make a stopped node the only voter' \
                 'rejoin' 'prepare a stopped node to return with its replicas'
@@ -963,8 +963,8 @@ function __takhin_options
         case 'login'
             printf '%s\t%s\n' \
                 '--password-file' 'read the password from a file, or from standard input (-)' \
-                '--ca' 'certificate of the cluster\'s authority, in PEM' \
-                '--ca-hash' 'trust the cluster if its authority has this SHA-256 hash' \
+                '--ca' 'certificate of the cluster\'s CA, in PEM' \
+                '--ca-hash' 'trust the cluster if its CA has this SHA-256 hash' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -1019,7 +1019,7 @@ function __takhin_options
         case 'serve'
             printf '%s\t%s\n' \
                 '--config' 'the configuration file, in YAML' \
-                '--dev' 'one node without consensus and without a file; creates topics on first use' \
+                '--dev' 'a standalone node without a configuration file; creates topics on first use' \
                 '--id' 'the node\'s id' \
                 '--data-dir' 'the data directory' \
                 '--kafka' 'listen address for Kafka clients' \
@@ -1046,7 +1046,7 @@ function __takhin_options
                 '--id' 'the node\'s id' \
                 '--data-dir' 'the node\'s data directory' \
                 '--raft' 'the node\'s Raft address, where other nodes connect' \
-                '--convert' 'convert the directory of a node without consensus, including its data' \
+                '--convert' 'convert the directory of a standalone node, including its data' \
                 '--dry-run' 'check the request without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \

@@ -45,7 +45,7 @@ final class Supply {
             "preact", "MIT",
             "uplot", "MIT");
 
-    /** The libraries of the page for browsers. Other parts of this project's jars are patched. */
+    /** The libraries of the web UI. Other parts of this project's jars are patched. */
     private static final String PAGE_LIBRARIES = "org.webjars.npm";
 
     private static final Pattern PART = Pattern.compile("META-INF/maven/(?!io\\.takhin/).*/pom\\.properties");

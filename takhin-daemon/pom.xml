@@ -295,7 +295,7 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- The libraries of the page for browsers, with their licences and names for packages. With includes for single artifacts, Maven would not unpack them again after their files were deleted. -->
+          <!-- The libraries of the web UI, with their licences and names for packages. With includes for single artifacts, Maven would not unpack them again after their files were deleted. -->
           <execution>
             <id>page</id>
             <phase>generate-resources</phase>
@@ -397,7 +397,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- HostileUsersIT uses all processors and limits how long a producer waits, so no other test may run beside it. With it.test, the usual execution runs it. -->
+    <!-- HostileUsersIT uses all cores and limits how long a producer waits, so no other test may run beside it. With it.test, the usual execution runs it. -->
     <profile>
       <id>alone</id>
       <activation>

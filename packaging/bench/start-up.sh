@@ -3,7 +3,7 @@
 #   packaging/bench/start-up.sh [TAKHIN]     TAKHIN: an installed takhin (default: the image in target/package/app)
 # RUNS (20): calls of each command, alternating with the others. STARTS (5): starts of a daemon. KAFKA_TOPICS=no skips
 # kafka-topics, whose jars are downloaded from Maven Central. etcdctl is measured if etcd and etcdctl are installed.
-# Exits with 1 if a budget is exceeded. On a busy machine only the ratios of processor time are meaningful.
+# Exits with 1 if a budget is exceeded. On a busy machine only the ratios of CPU time are meaningful.
 set -euo pipefail
 
 packaging=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

@@ -95,10 +95,10 @@ static bool is_quick(const char *directory, char **words) {
     return quick;
 }
 
-/* From this number of processors on, the JVM's own threads do not slow down the application. */
+/* From this number of cores on, the JVM's own threads do not slow down the application. */
 #define PROCESSORS_MANY 4
 
-/* Enough heap for few processors; docs/installing.md describes the exceptions. */
+/* Enough heap for few cores; docs/installing.md describes the exceptions. */
 #define HEAP_MIB_FEW 384
 
 static const char SELF_CGROUP[] = "/proc/self/cgroup";
@@ -127,7 +127,7 @@ static uint64_t online_processors(void) {
     return sched_getaffinity(0, sizeof set, &set) == 0 ? (uint64_t)CPU_COUNT(&set) : PROCESSORS_MANY;
 }
 
-/* With few processors, a concurrent collector takes processor time from the application; see the figures in
+/* With few cores, a concurrent collector takes CPU time from the application; see the figures in
  * docs/adr/0025-jvm-options.md. A collector in TAKHIN_JAVA_OPTS replaces this choice, because the JVM accepts only one. */
 static void add_jvm_of_size(struct arguments *arguments, const char *user_options) {
     bool few = processor_limit(SELF_CGROUP, CGROUP_ROOT, online_processors()) < PROCESSORS_MANY;

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs a daemon without consensus, then node 1 of a cluster, in one process to record an AOT cache. Used only by the
- * build of the packages.
+ * Runs a standalone daemon, then node 1 of a cluster, in one process to record an AOT cache. Used only by the build of
+ * the packages.
  */
 final class ServeTraining {
 

@@ -5,7 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for a fixed time instead of an event: for an interval that the user has requested, a backoff, or a quota. It is the only such wait, and an architecture test lists its callers.
+ * Waits for a fixed time instead of an event: for an interval that the user has requested, a backoff, or a quota. It is
+ * the only such wait, and an architecture test lists its callers.
  */
 public final class Pause {
 

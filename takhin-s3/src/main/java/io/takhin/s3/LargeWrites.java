@@ -18,7 +18,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /**
  * Amazon's HTTP client, with request bodies written in large parts. That client copies 4 KiB at a time, which doubles
- * the number of TLS records and system calls: an upload takes half as much processor time again. Thread-safe.
+ * the number of TLS records and system calls: an upload takes half as much CPU time again. Thread-safe.
  *
  * @param idle the timeout for connecting and for each read
  */

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.spi.ToolProvider;
 
 /**
- * An AOT cache (JEP 514) of a node's start, which more than halves the processor time that each node of a test takes to
+ * An AOT cache (JEP 514) of a node's start, which more than halves the CPU time that each node of a test takes to
  * start. All processes of a build share the one in {@code target}. Thread-safe.
  */
 public final class StartCache {

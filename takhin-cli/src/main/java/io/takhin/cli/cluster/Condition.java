@@ -32,7 +32,9 @@ sealed interface Condition {
     }
 
     /**
-     * The health problems that keep these conditions from holding. Differing listeners are not among them: the nodes differ throughout a rolling change of their listeners, and each step of such a change has to wait for the replicas.
+     * The health problems that keep these conditions from holding. Differing listeners are not among them: the nodes
+     * differ throughout a rolling change of their listeners, and each step of such a change has to wait for the
+     * replicas.
      */
     private static List<Health.Reason> problems(WatchUpdate state) {
         return state.health().reasons().stream()

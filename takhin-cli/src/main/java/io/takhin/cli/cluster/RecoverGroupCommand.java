@@ -29,7 +29,7 @@ public record RecoverGroupCommand(Clients clients) implements Command {
 
     @Override
     public Description description() {
-        return Description.of("recover group", "continue partitions most of whose nodes are lost for good")
+        return Description.of("recover group", "recover partitions that permanently lost their majority")
                 .details("For running clusters whose replicas are distributed: two lost nodes can be the majority of"
                         + " some partitions. They continue with what the most complete remaining node has. Records"
                         + " that were acknowledged in the last moments before the loss may be missing there. Start"

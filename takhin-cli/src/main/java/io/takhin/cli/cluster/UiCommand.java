@@ -20,21 +20,22 @@ import java.io.IOException;
 /** {@code ui}. */
 public record UiCommand(Clients clients) implements Command {
 
-    private static final View<Page> VIEW = View.line(Page::url, Page::url);
+    private static final View<WebUi> VIEW = View.line(WebUi::url, WebUi::url);
 
-    @Doc("The page of the cluster for browsers.")
-    record Page(@Doc("Its address.") String url) {}
+    @Doc("The web UI of the cluster.")
+    record WebUi(@Doc("Its address.") String url) {}
 
     @Override
     public Description description() {
-        return Description.of("ui", "open the cluster's page in a browser")
-                .details("Prints the address of the page, which the daemons serve, and opens it on a desktop. The page"
-                        + " shows health, nodes, topics, records and consumer groups; it can't change anything.")
+        return Description.of("ui", "open the web UI in a browser")
+                .details("Prints the address of the web UI, which every node serves, and opens it on a desktop. The web"
+                        + " UI shows health, nodes, topics, records and consumer groups; it can't change"
+                        + " anything.")
                 .example("takhin ui", "look at the cluster")
                 .example(
                         "ssh -L 7070:localhost:7070 db1",
-                        "reach the page of a server that listens locally, at http://localhost:7070/")
-                .output(Page.class)
+                        "reach a node that listens on loopback, at http://localhost:7070/")
+                .output(WebUi.class)
                 .build();
     }
 
@@ -50,7 +51,7 @@ public record UiCommand(Clients clients) implements Command {
         if (invocation.console().attached().out()) {
             open(url, invocation.console());
         }
-        invocation.print(VIEW, new Page(url));
+        invocation.print(VIEW, new WebUi(url));
     }
 
     /** The first address at which a node answers. */
@@ -65,7 +66,7 @@ public record UiCommand(Clients clients) implements Command {
                 return address;
             } catch (TakhinException e) {
                 if (e.error().code() == ErrorCode.UNAUTHENTICATED) {
-                    // The page has a form for that.
+                    // The web UI has a form for that.
                     return address;
                 }
                 failure = e;

@@ -36,8 +36,8 @@ public record AddMemberCommand(Clients clients, boolean learner) implements Comm
                                 + " copied the data, and \"takhin promote\" makes it a voter later.")
                         .example("takhin add-learner 4 db4:7000", "node 4 replicates everything without a vote")
                 : Description.of("add-voter", "add a voter, once it has caught up")
-                        .details("Checks the identity and version of the node at the address, adds it as a learner,"
-                                + " waits until it has caught up, and makes it a voter of the metadata and of"
+                        .details("Checks the identity and version of the node at the address, replicates the logs to"
+                                + " it, waits until it has caught up, and makes it a voter of the metadata and of"
                                 + " every data group. If it has not caught up by the deadline (--timeout), the"
                                 + " change is rolled back and the exit code is 9. A node that is a voter already"
                                 + " is left unchanged.")

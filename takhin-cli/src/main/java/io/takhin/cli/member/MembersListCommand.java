@@ -26,7 +26,7 @@ public record MembersListCommand(Clients clients, String name) implements Comman
 
     private static final Table<Member> MEMBERS = new Table<Member>()
             .left("NODE", Member::id)
-            .left("ROLE", member -> Values.name(member.role()))
+            .left("ROLE", member -> member.role() == MembersList.Role.LISTENER ? "learner" : Values.name(member.role()))
             .left("ALIVE", member -> member.alive() ? "yes" : "no")
             .right("LEADS", Member::leads)
             .right("LAG", member -> member.lag() < 0 ? "?" : String.valueOf(member.lag()))

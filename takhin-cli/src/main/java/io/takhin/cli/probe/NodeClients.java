@@ -103,12 +103,12 @@ public final class NodeClients implements AutoCloseable {
      * @param timeout deadline of each request
      * @throws InterruptedException if the process is being terminated
      */
-    public <R> List<Answer<R>> ask(List<NodeInfo> nodes, Duration timeout, Function<AdminClient, R> question)
+    public <R> List<Answer<R>> ask(List<NodeInfo> nodes, Duration timeout, Function<AdminClient, R> request)
             throws InterruptedException {
         var pending = new ArrayList<Future<R>>();
         for (var node : nodes) {
             var client = of(node);
-            pending.add(threads.submit(() -> question.apply(client)));
+            pending.add(threads.submit(() -> request.apply(client)));
         }
         var answers = new ArrayList<Answer<R>>();
         long endNs = System.nanoTime() + timeout.plus(GRACE).toNanos();

@@ -56,7 +56,7 @@ public record QuotaSetCommand(Clients clients) implements Command {
     public Description description() {
         return Description.of("quota set", "limit what clients can use of each node")
                 .details("Clients that exceed a limit are throttled, as by Kafka. Byte rates are per second and take a"
-                        + " unit, request_percentage is the processing time in percent of a processor, and the other"
+                        + " unit, request_percentage is the processing time in percent of a core, and the other"
                         + " rates are partitions and connections per second. Each node enforces the limits on its own.")
                 .details("Of the quotas of a client the most specific one applies: that of its user and client id, then"
                         + " of its user, then of its client id.")

@@ -30,7 +30,7 @@ public record CaCommand(Clients clients) implements Command {
 
     @Override
     public Description description() {
-        return Description.of("security ca", "print the certificate of the cluster's authority")
+        return Description.of("security ca", "print the certificate of the cluster's CA")
                 .details("Kafka clients and takhin login --ca trust the nodes by this certificate. It is public.")
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER)
                 .example("takhin security ca > ca.pem", "the truststore of a Kafka client, of the type PEM")

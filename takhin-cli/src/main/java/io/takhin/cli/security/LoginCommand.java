@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 public record LoginCommand(Supplier<TerminalLease> terminals) implements Command {
 
     private static final Option<Optional<String>> AUTHORITY =
-            Option.value("--ca", "FILE", "certificate of the cluster's authority, in PEM", Values::text);
-    private static final Option<Optional<String>> HASH = Option.value(
-            "--ca-hash", "SHA256", "trust the cluster if its authority has this SHA-256 hash", Values::text);
+            Option.value("--ca", "FILE", "certificate of the cluster's CA, in PEM", Values::text);
+    private static final Option<Optional<String>> HASH =
+            Option.value("--ca-hash", "SHA256", "trust the cluster if its CA has this SHA-256 hash", Values::text);
 
     @Doc("A login.")
     public record Done(
@@ -49,12 +49,12 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
                 .details("On the first login the command shows the cluster's certificate authority. Compare its hash"
                         + " with that of takhin security status on a node, or pass it with --ca-hash.")
                 .details("Scripts set TAKHIN_TOKEN_FILE to the file of a token from takhin token create, and"
-                        + " TAKHIN_CA_FILE to the authority's certificate.")
+                        + " TAKHIN_CA_FILE to the CA's certificate.")
                 .arguments(SecurityOptions.USER)
                 .options(Secrets.PASSWORD_FILE, AUTHORITY, HASH)
                 .exits(ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin login alice", "asks for the password")
-                .example("takhin --bootstrap db1:7070 login alice --ca ca.pem", "trust only this authority")
+                .example("takhin --bootstrap db1:7070 login alice --ca ca.pem", "trust only this CA")
                 .output(Done.class)
                 .build();
     }

@@ -44,7 +44,7 @@ public record UserPutCommand(Clients clients, Supplier<TerminalLease> terminals,
                         .build()
                 : Description.of("user passwd", "change a user's password")
                         .details("Closes the connections of Kafka clients that logged in with the old password, and"
-                                + " ends the user's logins and tokens. Users need the current password to"
+                                + " revokes the user's logins and tokens. Users need the current password to"
                                 + " change their own. To replace a lost one, run the command with sudo on a node.")
                         .arguments(SecurityOptions.USER)
                         .options(Secrets.PASSWORD_FILE, Secrets.CURRENT_PASSWORD_FILE, KEEP_TOKENS, DryRun.OPTION)

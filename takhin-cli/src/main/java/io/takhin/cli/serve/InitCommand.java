@@ -30,7 +30,7 @@ public final class InitCommand implements Command {
             Option.value("--raft", "HOST:PORT", "the node's Raft address, where other nodes connect", Values::endpoint);
 
     private static final Option<Boolean> CONVERT =
-            Option.flag("--convert", "convert the directory of a node without consensus, including its data");
+            Option.flag("--convert", "convert the directory of a standalone node, including its data");
 
     private static final View<Result> VIEW = View.line(
             Result::clusterId,
@@ -57,7 +57,7 @@ public final class InitCommand implements Command {
                         + " already prepared is left unchanged; one of another cluster is refused."
                         + " Existing data is never deleted.")
                 .details("With --convert, the topics, records, offsets, consumer groups, transactions, users and"
-                        + " configs of a node without consensus are kept; stop the node first. After an"
+                        + " configs of a standalone node are kept; stop the node first. After an"
                         + " interruption, run the command again. Until it succeeds, the node can be started as"
                         + " before.")
                 .options(CLUSTER_ID, CONFIG, ID, DATA_DIR, RAFT, CONVERT, DryRun.OFFLINE)

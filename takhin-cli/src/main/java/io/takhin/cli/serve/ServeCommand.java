@@ -29,7 +29,7 @@ public record ServeCommand(Runnable releaseSignals) implements Command {
     private static final Option<Optional<Path>> CONFIG =
             Option.value("--config", "FILE", "the configuration file, in YAML", Path::of);
     private static final Option<Boolean> DEV =
-            Option.flag("--dev", "one node without consensus and without a file; creates topics on first use");
+            Option.flag("--dev", "a standalone node without a configuration file; creates topics on first use");
     private static final Option<Optional<String>> ID = Option.value("--id", "N", "the node's id", Values::nodeId);
     private static final Option<Optional<String>> DATA_DIR =
             Option.value("--data-dir", "DIRECTORY", "the data directory", Values::text);

@@ -77,7 +77,7 @@ public record TopView(
 
             @Doc("Connected Kafka and admin clients.") int connections,
 
-            @Doc("Processor time it used, in percent of one processor.")
+            @Doc("CPU time it used, in percent of one core.")
             double cpuPercent,
 
             @Doc("Heap in use, in bytes.") long heapUsedBytes,

@@ -91,7 +91,8 @@ public record TopicDescribeCommand(Clients clients) implements Command {
     }
 
     /**
-     * The replication factor to show. It exceeds the requested one if the cluster has grown since and each new voter has a replica.
+     * The replication factor to show. It exceeds the requested one if the cluster has grown since and each new voter
+     * has a replica.
      */
     private static String replicationFactor(TopicDescription topic) {
         int replicas = topic.partitions().stream()

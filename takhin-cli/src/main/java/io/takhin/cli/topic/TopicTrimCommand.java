@@ -92,7 +92,8 @@ public record TopicTrimCommand(Clients clients) implements Command {
     }
 
     /**
-     * Trims each partition to its offset in the confirmed plan, because an option such as {@code end} may cover more records by now.
+     * Trims each partition to its offset in the confirmed plan, because an option such as {@code end} may cover more
+     * records by now.
      */
     private TopicTrim.Reply trim(Invocation invocation, TopicTrim.Reply plan) {
         var clock = invocation.console().nanoTime();

@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the cluster that a command uses. Contexts are read on first use. If their file is damaged, a command that names no context uses the default address; see {@link #damage}. Used by one thread.
+ * Selects the cluster that a command uses. Contexts are read on first use. If their file is damaged, a command that
+ * names no context uses the default address; see {@link #damage}. Used by one thread.
  */
 public final class Target {
 

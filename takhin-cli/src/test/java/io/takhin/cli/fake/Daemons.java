@@ -52,7 +52,7 @@ public final class Daemons implements AutoCloseable {
     }
 
     private void start(int id, Path data, String... more) throws IOException {
-        // Several data groups, whatever the number of processors.
+        // Several data groups, whatever the number of cores.
         var variables = new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
         variables.putAll(environment);
         var log = data.resolveSibling(data.getFileName() + ".log");

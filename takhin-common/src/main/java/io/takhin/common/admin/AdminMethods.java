@@ -281,7 +281,7 @@ public final class AdminMethods {
                     ClusterRecoverGroup.Request.class,
                     ClusterRecoverGroup.Reply.class,
                     CHANGE,
-                    "Continues a data group with the data of one node after most of its nodes were lost for good.");
+                    "Continues a data group with the data of one node after it has permanently lost its majority.");
 
     public static final AdminMethod<HealthAcknowledge.Request, HealthAcknowledge.Reply> HEALTH_ACKNOWLEDGE =
             new AdminMethod<>(

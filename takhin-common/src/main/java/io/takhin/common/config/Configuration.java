@@ -10,7 +10,7 @@ public record Configuration(
         @Doc("Consumer groups of Kafka clients.") ConsumerGroupsConfig groups,
         @Doc("Transactions of Kafka clients.") TransactionsConfig transactions,
         @Doc("The listener for the admin RPC.") AdminConfig admin,
-        @Doc("The web page of the admin listener.") WebUiConfig ui,
+        @Doc("The web UI, which the admin listener serves.") WebUiConfig ui,
         @Doc("The listener for health probes.") ProbesConfig probes,
         @Doc("Consensus.") RaftConfig raft,
         @Doc("TLS between the nodes of a cluster.") SecurityConfig security,

@@ -27,7 +27,7 @@ public record KafkaConfig(
         @Setting("")
         @Doc("PEM file with this node's certificate and its chain, for ssl and sasl-ssl. The files for TLS are"
                 + " reloaded within seconds of a change, saslUsersFile when the node starts. If this and tlsKeyFile are"
-                + " empty: the certificate that the cluster's own authority issued to the node.")
+                + " empty: the certificate that the cluster's own CA issued to the node.")
         String tlsCertificateFile,
 
         @Setting("")
@@ -40,7 +40,7 @@ public record KafkaConfig(
         ClientAuth tlsClientAuth,
 
         @Setting("")
-        @Doc("PEM file with the authorities that sign client certificates. Required unless" + " tlsClientAuth is none.")
+        @Doc("PEM file with the CAs that sign client certificates. Required unless" + " tlsClientAuth is none.")
         String tlsClientCaFile,
 
         @Setting("SCRAM-SHA-256,SCRAM-SHA-512")

@@ -29,7 +29,7 @@ public record SecurityConfig(
         @Doc("PEM file with its private key: PKCS #8 without a password, readable only by its owner (chmod 600).")
         String tlsKeyFile,
 
-        @Setting("") @Doc("PEM file with the authorities that sign the certificates of the cluster's nodes.")
+        @Setting("") @Doc("PEM file with the CAs that sign the certificates of the cluster's nodes.")
         String tlsCaFile,
 
         @Setting(value = "90d", min = "15s", max = "3650d")

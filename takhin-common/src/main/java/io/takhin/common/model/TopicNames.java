@@ -7,9 +7,7 @@ import java.util.Set;
 /** The rules for topic names, identical to Kafka's. */
 public final class TopicNames {
 
-    /**
-     * Maximum length in characters, so that the name of the partition's directory is still valid.
-     */
+    /** Maximum length in characters, so that the name of the partition's directory is still valid. */
     @Limit(of = "Length of a topic name", value = "refused with INVALID_TOPIC_EXCEPTION")
     public static final int LENGTH_MAX = 249;
 

@@ -26,7 +26,7 @@ public interface NodeTls {
         }
     };
 
-    /** The node's current certificate and authority; empty without a certificate. */
+    /** The node's current certificate and CA; empty without a certificate. */
     Optional<SSLContext> context();
 
     /** Whether nodes accept only TLS. Otherwise a node accepts both, and connects without TLS. */

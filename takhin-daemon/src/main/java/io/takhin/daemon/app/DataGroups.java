@@ -6,7 +6,7 @@ import io.takhin.daemon.cluster.RaftOptions;
 /** The permanent number of data groups of a new cluster. */
 final class DataGroups {
 
-    /** With fewer processors, the overhead of several groups exceeds the benefit of a second leader. */
+    /** With fewer cores, the overhead of several groups exceeds the benefit of a second leader. */
     private static final int PROCESSORS_MANY = 4;
 
     /** The expected size of a cluster that starts with one voter. */
@@ -15,10 +15,10 @@ final class DataGroups {
     private DataGroups() {}
 
     /**
-     * The configured number; by default one group with few processors, otherwise one per possible leader.
+     * The configured number; by default one group with few cores, otherwise one per possible leader.
      *
      * @param initialVoters the number of initial voters
-     * @param processors the number of available processors
+     * @param processors the number of available cores
      */
     static int of(RaftConfig raft, int initialVoters, int processors) {
         if (raft.dataGroups() > 0) {

@@ -63,17 +63,17 @@ record DirectBootstrap(
         return DirectBackend.open(settings(), ports, progress);
     }
 
-    /** Whether a data directory has the metadata of a node without consensus. */
+    /** Whether a data directory has the metadata of a standalone node. */
     static boolean hasMetadata(Path data) {
         return Files.exists(commands(data));
     }
 
-    /** The command log of a node without consensus. */
+    /** The command log of a standalone node. */
     static Path commands(Path data) {
         return data.resolve("meta").resolve("commands");
     }
 
-    /** Records written without consensus would make this node's data differ from that of the other nodes. */
+    /** Records written in standalone mode would make this node's data differ from that of the other nodes. */
     private static void refuseNodeOfCluster(Path data) throws IOException {
         var identity = NodeIdentity.of(data);
         if (identity.isPresent()) {

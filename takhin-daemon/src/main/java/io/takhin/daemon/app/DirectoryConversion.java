@@ -27,18 +27,18 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Converts the data directory of a node without consensus to that of a cluster's only voter. The partition logs stay in
- * place; Raft logs and checkpoints with the state of the command log are written next to them.
+ * Converts the data directory of a standalone node to that of a cluster's only voter. The partition logs stay in place;
+ * Raft logs and checkpoints with the state of the command log are written next to them.
  *
- * <p>Writing {@code node.json} commits the conversion. Until then the directory can be started without consensus. A
- * conversion that was interrupted at any step can be repeated.
+ * <p>Writing {@code node.json} commits the conversion. Until then the directory can be started standalone. A conversion
+ * that was interrupted at any step can be repeated.
  *
  * @param data the directory, which this process has locked
  * @param reached called after each step
  */
 record DirectoryConversion(Configuration configuration, Path data, Consumer<Step> reached) {
 
-    /** Leader epochs are 0 without consensus; the first Raft leader has the term after this one. */
+    /** Leader epochs are 0 on a standalone node; the first Raft leader has the term after this one. */
     private static final long TERM = 1;
 
     /** The steps of a conversion. Each is durable when it is reported. */
@@ -90,7 +90,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
      *
      * @param wanted the cluster's id, empty for any
      * @param address the node's Raft address, HOST:PORT
-     * @throws IOException if a log can't be opened or written; the node can still be started without consensus
+     * @throws IOException if a log can't be opened or written; the node can still be started standalone
      */
     Converted run(String wanted, String address) throws IOException {
         DurableFiles.deleteTree(data.resolve("checkpoint"));

@@ -29,7 +29,7 @@ public final class DirectoryInit {
      */
     public record Prepared(boolean changed, Path directory, int nodeId, String clusterId, int topics) {}
 
-    /** How to handle a directory with topics of a node without consensus. */
+    /** How to handle a directory with topics of a standalone node. */
     public enum Topics {
         /** Refuse it. */
         REFUSE,
@@ -44,7 +44,7 @@ public final class DirectoryInit {
      * @param flags flags of {@code serve}, by name with their dashes
      * @param environment the environment, of which {@code TAKHIN_*} is used
      * @param clusterId the cluster's id; by default the configured one, or a random one
-     * @param topics whether to convert the directory of a node without consensus
+     * @param topics whether to convert the directory of a standalone node
      * @param dryRun whether to check the request without changing anything
      * @throws TakhinException with CONFLICT if the directory belongs to another node, is in use, or has topics that are
      *     not to be converted; NOT_FOUND if there is nothing to convert
@@ -130,7 +130,7 @@ public final class DirectoryInit {
             return new Prepared(false, data, id, found.get().clusterId(), 0);
         }
         if (DirectBootstrap.hasMetadata(data)) {
-            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
+            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a standalone node")
                     .withHint("add --convert to convert it, or choose an empty directory");
         }
         var raft = configuration.raft();

@@ -120,7 +120,7 @@ final class KafkaSecurity {
         return details.isEmpty() ? protocol : protocol + " [" + String.join(", ", details) + "]";
     }
 
-    /** Whether the listener uses the certificate that the cluster's authority issued to this node. */
+    /** Whether the listener uses the certificate that the cluster's CA issued to this node. */
     static boolean usesClusterCertificate(ListenerConfig kafka) {
         return kafka.protocol().withTls()
                 && kafka.tlsCertificateFile().isEmpty()

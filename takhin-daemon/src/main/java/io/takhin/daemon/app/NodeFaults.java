@@ -61,7 +61,7 @@ final class NodeFaults implements FaultHandler {
         static final Skipped NONE = new Skipped(0, "");
     }
 
-    /** Why the process has to end; the first reason counts. */
+    /** Why the process has to exit; the first reason counts. */
     enum End {
         /** A fault; the memory can't be trusted and must not be written to disk. */
         FAULT,
@@ -269,17 +269,17 @@ final class NodeFaults implements FaultHandler {
         return max > 0 && used >= max * WARN_SHARE;
     }
 
-    /** Whether the process has to end. */
+    /** Whether the process has to exit. */
     boolean isEnding() {
         return end.isDone();
     }
 
-    /** Calls {@code action} once the process has to end. */
+    /** Calls {@code action} once the process has to exit. */
     void onEnd(Runnable action) {
         var _ = end.thenRun(action);
     }
 
-    /** Waits until the process has to end. */
+    /** Waits until the process has to exit. */
     End awaitEnd() throws InterruptedException {
         try {
             return end.get();

@@ -28,15 +28,15 @@ record RaftNodeConfig(Configuration configuration) {
     }
 
     /**
-     * Whether the directory is that of a node without consensus, which must be converted first. Packages configure a
-     * single initial voter; it applies to new directories only, so that upgrading a package changes nothing.
+     * Whether the directory is that of a standalone node, which must be converted first. Packages configure a single
+     * initial voter; it applies to new directories only, so that upgrading a package changes nothing.
      */
     private static boolean isToConvert(RaftConfig raft, Path data) {
         boolean stays = !raft.enabled() && raft.initialVoters().size() == 1 && DirectBootstrap.hasMetadata(data);
         if (stays) {
             LOG.atWarn()
                     .addKeyValue("directory", data)
-                    .log("The node runs without consensus because its data directory has no Raft logs; to add voters,"
+                    .log("The node runs standalone because its data directory has no Raft logs; to add voters,"
                             + " stop it and run takhin init --convert");
         }
         return stays;
@@ -100,12 +100,12 @@ record RaftNodeConfig(Configuration configuration) {
     }
 
     /**
-     * Without consensus, topics are stored in another format; they would be ignored, and the directory would contain
+     * On a standalone node, topics are stored in another format; they would be ignored, and the directory would contain
      * both.
      */
     private static void refuseRecordsOfOneNode(Path data) {
         if (DirectBootstrap.hasMetadata(data)) {
-            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a node without consensus")
+            throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a standalone node")
                     .withHint("convert it with: takhin init --convert; or start it without --raft and raft.enabled");
         }
     }

@@ -32,7 +32,7 @@ public final class Serve {
      *
      * <p>SIGTERM and SIGINT close the daemon cleanly in a shutdown hook, in bounded time; the process then ends with
      * 143 or 130, and this method does not return. After a fault it returns without closing, because the memory must
-     * not be written to disk, and the caller ends the process.
+     * not be written to disk, and the caller must exit.
      *
      * @return the process's exit code: 0 if the node was removed from its cluster, another one after a fault
      * @throws io.takhin.common.error.TakhinException if the daemon can't start: USAGE for an invalid configuration,

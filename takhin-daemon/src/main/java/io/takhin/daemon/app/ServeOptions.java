@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The options of {@code takhin serve}.
  *
  * @param config the configuration file, if there is one
- * @param dev whether to run a single node without consensus, with auto-creation and without a configuration file
+ * @param dev whether to run a standalone node, with auto-creation and without a configuration file
  * @param flags the other flags, by name with their dashes: {@code --id}, {@code --data-dir}, {@code --kafka},
  *     {@code --admin}, {@code --raft}, {@code --initial-voters}; they override environment and file
  * @param environment the process's environment, of which {@code TAKHIN_*} is used

@@ -25,7 +25,7 @@ final class StartPhase {
 
     private final NodeFaults faults;
     private final BooleanSupplier closed;
-    /** Released when a waiting start has to check again: the cluster has changed, or the node ends. */
+    /** Released when a waiting start has to check again: the cluster has changed, or the node is stopping. */
     private final Semaphore changed = new Semaphore(0);
 
     private volatile CountDownLatch running = new CountDownLatch(0);
@@ -71,7 +71,7 @@ final class StartPhase {
         }
     }
 
-    /** Waits until the daemon is closed or the process has to end. */
+    /** Waits until the daemon is closed or the process has to exit. */
     void awaitShutdown() {
         while (!closed.getAsBoolean() && !faults.isEnding()) {
             awaitChange();

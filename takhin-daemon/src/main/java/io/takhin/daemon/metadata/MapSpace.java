@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces Chronicle Map's access to system functions. The original unpacks a native library into the directory for
  * temporary files at each start, which fails if files there may not be executed. It also generates code, which takes a
- * tenth of the start's processor time. A map needs only one function: allocating disk space. Otherwise, writing to a
- * mapped page on a full disk would kill the process. {@link MapFile#close} syncs the file.
+ * tenth of the start's CPU time. A map needs only one function: allocating disk space. Otherwise, writing to a mapped
+ * page on a full disk would kill the process. {@link MapFile#close} syncs the file.
  */
 final class MapSpace extends NoOpPosixAPI {
 

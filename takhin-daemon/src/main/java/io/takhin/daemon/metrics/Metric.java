@@ -177,7 +177,7 @@ enum Metric {
     BACKUP_BYTES(BACKUP, COUNTER, "takhin_backup_bytes_total", "Bytes stored in the backup."),
     BACKUP_REQUESTS(BACKUP, COUNTER, "takhin_backup_requests_total", "Requests to the store of the backup."),
     BACKUP_ERRORS(BACKUP, COUNTER, "takhin_backup_errors_total", "Those that failed."),
-    CPU(PROCESS, COUNTER, "process_cpu_seconds_total", "Processor time used."),
+    CPU(PROCESS, COUNTER, "process_cpu_seconds_total", "CPU time used."),
     OPEN_FILES(PROCESS, GAUGE, "process_open_fds", "Open file descriptors."),
     OPEN_FILES_MAX(PROCESS, GAUGE, "process_max_fds", "Maximum number of file descriptors."),
     MAPPINGS(PROCESS, GAUGE, "takhin_mappings", "Memory mappings."),

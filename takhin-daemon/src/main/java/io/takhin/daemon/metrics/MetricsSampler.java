@@ -61,7 +61,7 @@ final class MetricsSampler implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.atWarn().setCause(e).log("Could not measure the lag of consumer groups; will retry");
         }
-        // Waiting for a coordinator takes no processor time.
+        // Waiting for a coordinator takes no CPU time.
         long busyNanos = complete ? System.nanoTime() - startNanos : 0;
         schedule(Math.max(INTERVAL_NANOS, PAUSE_FACTOR * busyNanos));
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The interface through which all protocol handlers read and write, in parts: a handler takes the part that it needs.
- * It is the same with and without consensus.
+ * It is the same in a cluster and on a standalone node.
  *
  * <p>Thread-safe. Methods return immediately. A refusal is {@link Outcome.Rejected}, not an exception, and a lost
  * answer is {@link Outcome.Unknown}. A future fails only after an internal error. Futures complete on threads of the

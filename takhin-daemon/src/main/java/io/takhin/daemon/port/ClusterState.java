@@ -17,7 +17,7 @@ public interface ClusterState {
     MetadataImage metadata();
 
     /**
-     * The current metadata, including every change that was completed before the call (linearizable). With consensus,
+     * The current metadata, including every change that was completed before the call (linearizable). In a cluster,
      * that requires a leader with a majority; rejected with NOT_READY if it is not available in time.
      */
     CompletableFuture<Outcome<MetadataImage>> refresh(Duration timeout);
@@ -49,7 +49,7 @@ public interface ClusterState {
         return () -> {};
     }
 
-    /** The Raft groups that this node is a member of, as known to it; empty without consensus. Does not block. */
+    /** The Raft groups that this node is a member of, as known to it; empty on a standalone node. Does not block. */
     default List<RaftGroup> raftGroups() {
         return List.of();
     }

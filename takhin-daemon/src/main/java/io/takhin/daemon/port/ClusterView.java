@@ -50,7 +50,7 @@ public record ClusterView(
      * A member.
      *
      * @param id its id, which is also its Kafka broker id
-     * @param raft its Raft address, host:port, empty without consensus
+     * @param raft its Raft address, host:port, empty on a standalone node
      * @param kafka its address for Kafka clients, host:port, empty without a listener
      * @param admin its address for admin clients, host:port
      * @param alive whether it is reachable

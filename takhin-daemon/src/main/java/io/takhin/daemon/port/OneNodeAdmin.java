@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Administration of a node without consensus: its cluster can be described, but has no members to change. */
+/** Administration of a standalone node: its cluster can be described, but has no members to change. */
 public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLevel, Raise raise)
         implements ClusterAdmin {
 
@@ -146,12 +146,12 @@ public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLev
 
     @Override
     public SnapshotCreate.Reply snapshot(SnapshotCreate.Request request, Duration timeout) {
-        throw TakhinException.of(ErrorCode.REFUSED, "this node runs without consensus: it has no Raft log to purge")
+        throw TakhinException.of(ErrorCode.REFUSED, "this node runs standalone: it has no Raft log to purge")
                 .withHint("make a backup with: takhin snapshot save FILE");
     }
 
     private static TakhinException refused() {
-        return TakhinException.of(ErrorCode.REFUSED, "this node runs without consensus: it has no other members")
+        return TakhinException.of(ErrorCode.REFUSED, "this node runs standalone: it has no other members")
                 .withHint("convert the node to a cluster of one: stop it, run takhin init --convert, and start it");
     }
 }

@@ -91,7 +91,7 @@ public interface Partitions extends ClusterState {
     /**
      * Calls {@code listener} with each partition for which {@link #leader} may have changed: after an election, and
      * after this node has opened the partition or its replica went offline or online. Calls run on a thread of the
-     * backend and must not block. Without consensus there are none, because a node leads its partitions from their
+     * backend and must not block. On a standalone node there are none, because a node leads its partitions from their
      * creation on.
      */
     default Subscription onLeadership(Consumer<PartitionId> listener) {

@@ -26,10 +26,10 @@ import javax.crypto.spec.SecretKeySpec;
 /** The certificate authority of a cluster. */
 public record ClusterCa(NodeCertificates certificates) implements CertificateIssuing {
 
-    /** Longer than the life of a cluster, because replacing an authority means replacing all certificates. */
+    /** Longer than the life of a cluster, because replacing a CA means replacing all certificates. */
     private static final Duration VALIDITY = Duration.ofDays(20 * 365);
 
-    /** Creates an authority with a new key. */
+    /** Creates a CA with a new key. */
     public static Authority create(String clusterId, Instant now) {
         var keys = newKeys();
         var certificate = CertificateIssuer.authority(
@@ -38,7 +38,7 @@ public record ClusterCa(NodeCertificates certificates) implements CertificateIss
                 Pem.of(certificate), Pem.block("PRIVATE KEY", keys.getPrivate().getEncoded()));
     }
 
-    /** Issues a certificate. Returns it in PEM, followed by the authority's. */
+    /** Issues a certificate. Returns it in PEM, followed by the CA's. */
     static String issue(
             Authority authority,
             NodeName node,

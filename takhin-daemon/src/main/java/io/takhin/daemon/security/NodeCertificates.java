@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The certificate of this node. It is renewed after two thirds of its validity; open connections keep the old one.
  *
  * <pre>
- * tls/node.pem   private key, certificate and authority: one file, so that they always match
+ * tls/node.pem   private key, certificate and CA: one file, so that they always match
  * tls/required   present if the node uses TLS only
  * </pre>
  */
@@ -80,7 +80,7 @@ public final class NodeCertificates implements NodeTls {
     }
 
     /**
-     * Uses a certificate of the operator's own authority, and TLS only.
+     * Uses a certificate of the operator's own CA, and TLS only.
      *
      * @param reader reads the certificate; throws if it is not valid
      */
@@ -93,7 +93,7 @@ public final class NodeCertificates implements NodeTls {
         return certificates;
     }
 
-    /** Whether the certificate is of the operator's own authority. */
+    /** Whether the certificate is of the operator's own CA. */
     public synchronized boolean isOwn() {
         return own != null;
     }
@@ -125,7 +125,7 @@ public final class NodeCertificates implements NodeTls {
         return new Current(identity, name, identity.context());
     }
 
-    /** Whether this node has no certificate yet, or one that this authority issued. */
+    /** Whether this node has no certificate yet, or one that this CA issued. */
     public boolean accept(Authority authority) {
         var known = current;
         return known == null
@@ -164,7 +164,7 @@ public final class NodeCertificates implements NodeTls {
     /**
      * Replaces the key and the certificate. Durable on return.
      *
-     * @param chain certificates of the node and the authority in PEM
+     * @param chain certificates of the node and the CA in PEM
      */
     public synchronized void install(PrivateKey key, String chain) throws IOException {
         var text = Pem.block("PRIVATE KEY", key.getEncoded()) + chain;

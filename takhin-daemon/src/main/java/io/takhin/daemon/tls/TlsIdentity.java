@@ -13,11 +13,11 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The TLS credentials of this node, and the authorities that it trusts.
+ * The TLS credentials of this node, and the CAs that it trusts.
  *
  * @param key its private key
  * @param chain its certificate, followed by its issuers in order
- * @param authorities the trusted authorities; empty to request no client certificates
+ * @param authorities the trusted CAs; empty to request no client certificates
  */
 public record TlsIdentity(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
 

@@ -53,7 +53,7 @@ class CertificateRenewalIT {
         try (var cluster = new ClusterProcesses(directory, NODES)) {
             // Given
             start(cluster);
-            cluster.await("an authority", () -> status(cluster).authority() != null);
+            cluster.await("a CA", () -> status(cluster).authority() != null);
             authority = String.valueOf(status(cluster).authority());
             var first = ports(cluster).collect(toMap(Function.identity(), this::presented));
             long start = System.nanoTime();
@@ -139,7 +139,7 @@ class CertificateRenewalIT {
         }
     }
 
-    /** Settings for clients that trust the cluster's authority. */
+    /** Settings for clients that trust the cluster's CA. */
     private Map<String, Object> connection(String bootstrap) {
         return Map.of(
                 "bootstrap.servers",

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 /** The daemons of one cluster on loopback, each in a separate process. */
 final class ClusterProcesses implements AutoCloseable {
 
-    /** Several data groups, whatever the number of processors, because changes must complete in all of them. */
+    /** Several data groups, whatever the number of cores, because changes must complete in all of them. */
     private final Map<String, String> settings =
             new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "3", "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"));
 

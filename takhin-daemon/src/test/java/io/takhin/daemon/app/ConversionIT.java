@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Converts a node without consensus to a cluster of one, with kills at several steps. Nothing may be lost. */
+/** Converts a standalone node to a cluster of one, with kills at several steps. Nothing may be lost. */
 @Tag("long")
 class ConversionIT {
 

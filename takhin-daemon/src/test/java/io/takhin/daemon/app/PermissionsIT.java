@@ -292,7 +292,7 @@ class PermissionsIT {
 
     /**
      * Sends a request that names resources, and one that names none. Without {@link HttpAdminClient}, which repeats
-     * requests that a node without consensus can't handle.
+     * requests that a standalone node can't handle.
      */
     private static Answer call(HttpClient http, URI admin, String token, AdminMethod<?, ?> method)
             throws IOException, InterruptedException {

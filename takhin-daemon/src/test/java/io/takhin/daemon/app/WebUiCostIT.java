@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures the processor time that open pages cost the node which serves them, in a cluster without other load. */
+/** Measures the CPU time that open pages cost the node which serves them, in a cluster without other load. */
 @EnabledIfSystemProperty(named = "takhin.pages", matches = "\\d+")
 @EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
 @Tag("long")
@@ -65,7 +65,7 @@ class WebUiCostIT {
         }
     }
 
-    /** The processor time that a process uses for a while, in percent of a core. */
+    /** The CPU time that a process uses for a while, in percent of a core. */
     private static double percent(long pid) {
         var process = ProcessHandle.of(pid).orElseThrow();
         long fromNs = System.nanoTime();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of the backend with consensus, in a cluster of one node. */
+/** The contract of the backend in a cluster, in a cluster of one node. */
 class RaftBackendIT extends BackendContractTest {
 
     private final RecordedFaults faults = new RecordedFaults();

@@ -175,7 +175,7 @@ final class Attackers {
         this.endNs = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
     }
 
-    /** The arguments are the time in s, the seed, the file of the authority, and the Kafka, admin and Raft ports. */
+    /** The arguments are the time in s, the seed, the file of the CA, and the Kafka, admin and Raft ports. */
     public static void main(String[] args) throws Exception {
         var ports = IntStream.range(3, 6)
                 .mapToObj(i -> List.of(args[i].split(",")).stream()

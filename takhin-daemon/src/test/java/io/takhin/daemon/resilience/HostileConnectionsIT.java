@@ -59,7 +59,7 @@ class HostileConnectionsIT {
     private static final Duration BOUND = Duration.ofSeconds(10);
     private static final long PAUSE_NANOS = 500_000_000;
 
-    /** Without it, the attackers would use all processors to connect. */
+    /** Without it, the attackers would use all cores to connect. */
     private static final long CONNECT_PAUSE_NANOS = 1_000_000_000;
 
     /** On Linux, all of 127.0.0.0/8 is local. */

@@ -91,7 +91,7 @@ class ScramPasswordsTest {
         return guess(keys, "guess");
     }
 
-    /** The processor time of the thread that hashes, which does not depend on other processes. */
+    /** The CPU time of the thread that hashes, which does not depend on other processes. */
     private long guess(Map<String, ScramKeys> keys, String password) {
         long start = hashingNs();
         assertFalse(passwords.matches(keys, password).join());

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ranges of offsets that one stream reads. With {@code --tail}, a range may have fewer records than offsets because of transaction markers and compaction, so further passes read earlier ranges until there are enough records.
+ * The ranges of offsets that one stream reads. With {@code --tail}, a range may have fewer records than offsets because
+ * of transaction markers and compaction, so further passes read earlier ranges until there are enough records.
  *
  * @param offsets number of offsets that it reads of each partition, 0 without {@code --tail}
  * @param missing number of records to find in each partition, 0 without {@code --tail}
@@ -15,7 +16,8 @@ import java.util.Optional;
 record Pass(ConsumeRequest request, long offsets, long missing) {
 
     /**
-     * The first pass reads this many offsets for each wanted record. Each transaction marker follows at least one record, so most topics need only one pass.
+     * The first pass reads this many offsets for each wanted record. Each transaction marker follows at least one
+     * record, so most topics need only one pass.
      */
     private static final int FIRST_FACTOR = 2;
 

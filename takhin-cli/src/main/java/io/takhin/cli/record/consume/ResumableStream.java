@@ -17,13 +17,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * A stream of records that survives the failure of its node. After a lost connection or a failed disk it reconnects to any node and resumes at the next offset of each partition. Used by one thread.
+ * A stream of records that survives the failure of its node. After a lost connection or a failed disk it reconnects to
+ * any node and resumes at the next offset of each partition. Used by one thread.
  */
 final class ResumableStream implements AutoCloseable {
 
-    /**
-     * How long to try to reconnect; as long as {@code produce} waits for an acknowledgement.
-     */
+    /** How long to try to reconnect; as long as {@code produce} waits for an acknowledgement. */
     private static final Duration LOST_MAX = Duration.ofMinutes(2);
 
     private static final long BACKOFF_FIRST_MS = 50;
@@ -38,9 +37,7 @@ final class ResumableStream implements AutoCloseable {
     private ConsumeStream stream;
     private long openedNs = System.nanoTime();
 
-    /**
-     * The deadline for reconnecting. It is extended once a stream has stayed open for {@link #BACKOFF_MAX_MS}.
-     */
+    /** The deadline for reconnecting. It is extended once a stream has stayed open for {@link #BACKOFF_MAX_MS}. */
     private long endNs = openedNs + LOST_MAX.toNanos();
 
     private long backoffMs = BACKOFF_FIRST_MS;
@@ -77,7 +74,8 @@ final class ResumableStream implements AutoCloseable {
     }
 
     /**
-     * Like {@link ConsumeStream#next}, but reconnects after a retriable error, and throws it only if that has not succeeded within two minutes.
+     * Like {@link ConsumeStream#next}, but reconnects after a retriable error, and throws it only if that has not
+     * succeeded within two minutes.
      */
     Optional<Frame.Batches> next(Duration timeout) throws InterruptedException {
         try {

@@ -14,13 +14,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 
 /**
- * Commits the offsets of a consumer group. In automatic mode, it commits all records that were written to standard output. In manual mode, each line on standard input acknowledges the oldest unacknowledged record.
+ * Commits the offsets of a consumer group. In automatic mode, it commits all records that were written to standard
+ * output. In manual mode, each line on standard input acknowledges the oldest unacknowledged record.
  */
 final class Commits {
 
-    /**
-     * Maximum number of unacknowledged records. No more are read until some are acknowledged.
-     */
+    /** Maximum number of unacknowledged records. No more are read until some are acknowledged. */
     private static final int PENDING_MAX = 100_000;
 
     /**

@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Authenticates at a Kafka listener with the token of {@code takhin login}, or with the token and authority that a
- * script specifies.
+ * Authenticates at a Kafka listener with the token of {@code takhin login}, or with the token and CA that a script
+ * specifies.
  */
 public final class KafkaLogin {
 

@@ -81,9 +81,7 @@ final class TopicWriter implements AutoCloseable {
         checkRefusal();
     }
 
-    /**
-     * Checks the stream when there is nothing to send, and resumes a reconnect that was interrupted.
-     */
+    /** Checks the stream when there is nothing to send, and resumes a reconnect that was interrupted. */
     void checkOn() throws InterruptedException {
         checkRefusal();
         var interruption = inFlight.takeInterruption();

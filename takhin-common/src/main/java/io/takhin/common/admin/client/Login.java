@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * How a client authenticates over TCP.
  *
  * @param token the token of {@code takhin login} or {@code takhin token create}; null without a login
- * @param tls the authorities to verify the server with; null for plain connections
+ * @param tls the CAs to verify the server with; null for plain connections
  */
 public record Login(@Nullable String token, @Nullable ServerTrust tls) {
 

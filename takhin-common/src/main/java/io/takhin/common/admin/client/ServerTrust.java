@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Verifies a cluster's nodes by the cluster's certificate authority. Host names are not compared: the authority issues
+ * Verifies a cluster's nodes by the cluster's certificate authority. Host names are not compared: the CA issues
  * certificates for this cluster only, and a node can have many names.
  */
 public final class ServerTrust {
@@ -26,7 +26,7 @@ public final class ServerTrust {
     }
 
     /**
-     * Trusts these authorities.
+     * Trusts these CAs.
      *
      * @param pem their certificates
      * @throws IllegalArgumentException if the text contains no certificate

@@ -8,7 +8,7 @@ public final class ClusterRecoverGroup {
 
     private ClusterRecoverGroup() {}
 
-    @Doc("A data group most of whose nodes are lost for good.")
+    @Doc("A data group that has permanently lost its majority.")
     public record Request(
             @Doc("Its name, such as data-3.") String group,
 

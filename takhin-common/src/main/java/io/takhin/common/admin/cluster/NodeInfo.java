@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeInfo(
         @Doc("Its id, which is also its Kafka broker id.") String id,
 
-        @Doc("Its address for other nodes, HOST:PORT; empty without consensus.")
+        @Doc("Its address for other nodes, HOST:PORT; empty on a standalone node.")
         String raft,
 
         @Doc("Its address for Kafka clients, HOST:PORT; empty if it has no listener for them.")

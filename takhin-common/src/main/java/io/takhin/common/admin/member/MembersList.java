@@ -45,7 +45,7 @@ public final class MembersList {
     public record Member(
             @Doc("Its id.") String id,
 
-            @Doc("voter, listener, or joining while it catches up.")
+            @Doc("voter, listener for a learner, or joining while it catches up.")
             Role role,
 
             @Doc("Whether it is reachable.") boolean alive,

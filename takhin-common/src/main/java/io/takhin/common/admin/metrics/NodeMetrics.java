@@ -21,7 +21,7 @@ public record NodeMetrics(
         List<TopicMetrics> topics,
 
         @Doc("The number of omitted topics.") int topicsLeftOut,
-        @Doc("Its Raft groups; empty without consensus.") List<RaftGroup> groups,
+        @Doc("Its Raft groups; empty on a standalone node.") List<RaftGroup> groups,
 
         @Doc("Its disk.") Disk disk,
         @Doc("Its process.") ProcessMetrics process,

@@ -4,9 +4,9 @@ import io.takhin.common.json.Doc;
 
 @Doc("State of a daemon's process.")
 public record ProcessMetrics(
-        @Doc("Available processors.") int cpus,
+        @Doc("Available cores.") int cpus,
 
-        @Doc("Processor time used since its start, in ms.") long cpuMs,
+        @Doc("CPU time used since its start, in ms.") long cpuMs,
 
         @Doc("Heap in use, in bytes.") long heapUsedBytes,
         @Doc("Maximum heap, in bytes.") long heapMaxBytes,

@@ -41,6 +41,6 @@ public final class NodeJoin {
 
     @Doc("The certificate of a new node. The cluster adds the node as a voter as soon as it answers.")
     public record Reply(
-            @Doc("The node's certificate and the authority's, PEM.")
+            @Doc("The node's certificate and the CA's, PEM.")
             String certificates) {}
 }

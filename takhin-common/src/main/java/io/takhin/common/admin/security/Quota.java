@@ -16,7 +16,7 @@ public record Quota(
         String address,
 
         @Doc("Limits by Kafka's names: producer_byte_rate and consumer_byte_rate in bytes per second,"
-                + " request_percentage of a processor, controller_mutation_rate in partitions per second,"
+                + " request_percentage of a core, controller_mutation_rate in partitions per second,"
                 + " connection_creation_rate in connections per second.")
         Map<String, Double> limits) {
 

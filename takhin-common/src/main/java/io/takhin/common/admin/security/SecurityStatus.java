@@ -25,7 +25,7 @@ public record SecurityStatus(
         @Doc("SHA-256 of the cluster's certificate authority, hexadecimal; absent without one.") @Nullable
         String authorityHash,
 
-        @Doc("The certificate of the authority, in PEM; absent without one.") @Nullable
+        @Doc("The certificate of the CA, in PEM; absent without one.") @Nullable
         String authority,
 
         @Doc("Expiry time of the answering node's certificate, ISO 8601; absent without one.") @Nullable

@@ -41,7 +41,7 @@ public final class UserPut {
             @Doc("Whether the user's tokens stay valid when the password is changed. If absent, they end.") @Nullable
             Boolean keepTokens) {
 
-        /** A request that needs no old password and ends the tokens. */
+        /** A request that needs no old password and revokes the tokens. */
         public Request(
                 String name, @Nullable String password, @Nullable Boolean superuser, Before before, boolean dryRun) {
             this(name, password, superuser, before, dryRun, null, null);

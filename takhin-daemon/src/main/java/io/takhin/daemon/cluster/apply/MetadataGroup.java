@@ -294,6 +294,6 @@ public final class MetadataGroup implements ClusterMachine {
 
     @Override
     public byte[] answer(ByteBuffer query) throws IOException {
-        throw new IOException("the metadata group has no questions of its own");
+        throw new IOException("the metadata group has no requests of its own");
     }
 }

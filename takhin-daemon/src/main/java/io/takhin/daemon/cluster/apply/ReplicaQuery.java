@@ -22,7 +22,7 @@ public sealed interface ReplicaQuery {
      */
     static ReplicaQuery read(PeerMessage message, RecordJson.Unknown unknown) throws IOException {
         if (message.kind() != PeerMessage.Kind.QUERY) {
-            throw new IOException("not a question");
+            throw new IOException("not a request to a replica");
         }
         return read(message.content(), unknown);
     }

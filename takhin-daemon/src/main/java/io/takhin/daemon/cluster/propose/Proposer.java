@@ -33,7 +33,7 @@ public final class Proposer implements AutoCloseable {
 
     /**
      * With this many bytes queued, the next entry is proposed before the last one is answered. That keeps disk, network
-     * and processors busy, with entries still large enough for a small overhead per byte.
+     * and CPU busy, with entries still large enough for a small overhead per byte.
      */
     private static final int NEXT_ENTRY_BYTES = 256 << 10;
 

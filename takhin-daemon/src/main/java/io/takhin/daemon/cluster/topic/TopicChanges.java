@@ -65,7 +65,7 @@ public final class TopicChanges {
     /**
      * Changes the metadata of a node's cluster.
      *
-     * @param groupsFor the data groups to add for a topic with a number of replicas
+     * @param groupsFor the data groups to add for a topic with a replication factor
      */
     public TopicChanges(
             RaftOptions options,

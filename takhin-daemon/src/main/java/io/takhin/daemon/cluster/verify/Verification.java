@@ -169,6 +169,6 @@ public final class Verification {
         if (query instanceof ReplicaQuery.Hash hash) {
             return RecordJson.toBytes(hashes.hash(group, hash));
         }
-        throw new IOException("not a question about replicas: " + query);
+        throw new IOException("not a request to compare replicas: " + query);
     }
 }

@@ -51,9 +51,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Decides every metadata change, with and without consensus. Pure: the same image and command give the same decision on
- * every replica and in every replay. Config values are validated before the proposal, by code that knows the rules of
- * the storage.
+ * Decides every metadata change, in a cluster and on a standalone node. Pure: the same image and command give the same
+ * decision on every replica and in every replay. Config values are validated before the proposal, by code that knows
+ * the rules of the storage.
  */
 public final class MetadataMachine {
 

@@ -163,7 +163,7 @@ public final class PlacementMachine {
             return Decision.reject(
                     INVALID_REPLICATION_FACTOR,
                     "it needs " + known.get().replicas() + " different nodes, as all partitions of its data group do:"
-                            + " for another number of replicas, copy the topic to a new one");
+                            + " for another replication factor, copy the topic to a new one");
         }
         var emptied = nodes.stream().filter(all.emptied()::contains).findFirst();
         return emptied.isPresent()

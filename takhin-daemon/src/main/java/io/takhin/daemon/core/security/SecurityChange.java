@@ -18,7 +18,7 @@ public sealed interface SecurityChange {
      * @param set keys by mechanism
      * @param remove mechanisms
      * @param superuser whether the user has all permissions; null for no change
-     * @param keepTokens true if new keys do not end the tokens; null otherwise
+     * @param keepTokens true if new keys do not revoke the tokens; null otherwise
      */
     record AlterUser(
             String user,
@@ -33,7 +33,7 @@ public sealed interface SecurityChange {
             remove = List.copyOf(remove);
         }
 
-        /** A change whose new keys end the tokens. */
+        /** A change whose new keys revoke the tokens. */
         public AlterUser(String user, Map<String, ScramKeys> set, List<String> remove, @Nullable Boolean superuser) {
             this(user, set, remove, superuser, null);
         }

@@ -153,7 +153,7 @@ public final class SecurityMachine {
                 : Outcome.reject(INVALID_REQUEST, "a cluster has at most " + TOKENS_MAX + " tokens");
     }
 
-    /** Ends tokens until the user can have another one. */
+    /** Revokes tokens until the user can have another one. */
     private static void makeRoom(Map<String, AccessToken> tokens, String user) {
         var numbers = new TreeMap<String, Integer>();
         tokens.values().forEach(token -> numbers.merge(token.user(), 1, Integer::sum));

@@ -12,8 +12,8 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS with the node's certificate, which the cluster's authority issues. Each connection uses the newest one, so
- * renewal needs no restart. Kafka creates an instance for each selector from the class name.
+ * TLS with the node's certificate, which the cluster's CA issues. Each connection uses the newest one, so renewal needs
+ * no restart. Kafka creates an instance for each selector from the class name.
  */
 public final class ClusterCertificate implements SslEngineFactory {
 
@@ -24,7 +24,7 @@ public final class ClusterCertificate implements SslEngineFactory {
     /** Has no certificate until it is configured. */
     public ClusterCertificate() {}
 
-    /** Kafka's configs for TLS with the certificate that the cluster's authority issued to this node. */
+    /** Kafka's configs for TLS with the certificate that the cluster's CA issued to this node. */
     public static Map<String, Object> configs(Supplier<Optional<SSLContext>> context) {
         return Map.of("ssl.engine.factory.class", ClusterCertificate.class, CONTEXT, context);
     }

@@ -64,7 +64,7 @@ final class QuotaManagers implements AutoCloseable {
         return fetches;
     }
 
-    /** Processing time, in percent of a processor. */
+    /** Processing time, in percent of a core. */
     ClientQuotaManager requests() {
         return requests;
     }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the requests of a processor's connections and sends the responses in the order of the requests. Stops reading
+ * Starts the requests of a core's connections and sends the responses in the order of the requests. Stops reading
  * connections that have too many requests in flight or get no memory. Owned by the processor's thread.
  */
 final class RequestPipeline {

@@ -18,7 +18,7 @@ final class Assignments {
      *
      * @param nodes the node ids of each partition
      * @param first number of the first partition
-     * @param replicas the required number of replicas, if there is one
+     * @param replicas the required replication factor, if there is one
      */
     static Optional<ApiError> problem(List<List<Integer>> nodes, int first, OptionalInt replicas, ClusterView cluster) {
         var known = cluster.nodes().stream().map(ClusterView.Node::id).sorted().toList();

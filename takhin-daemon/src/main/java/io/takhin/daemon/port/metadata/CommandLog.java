@@ -5,7 +5,7 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import java.io.IOException;
 import java.util.List;
 
-/** The durable log of metadata commands on a node without consensus. Used by one thread. */
+/** The durable log of metadata commands on a standalone node. Used by one thread. */
 public interface CommandLog extends AutoCloseable {
 
     /** The index of the last command, 0 for none. */

@@ -7,30 +7,30 @@ import java.util.Optional;
 /** Creates certificate authorities and issues certificates to nodes. Any thread; takes some milliseconds. */
 public interface CertificateIssuing {
 
-    /** Creates the authority of a cluster, with a new key. */
+    /** Creates the CA of a cluster, with a new key. */
     Authority create(String clusterId);
 
-    /** SHA-256 of the authority's certificate, hexadecimal. */
+    /** SHA-256 of the CA's certificate, hexadecimal. */
     String hash(Authority authority);
 
     /**
      * Issues a certificate for a node's public key.
      *
      * @param publicKey the key, X.509 SubjectPublicKeyInfo
-     * @return the certificate and the authority's, PEM
+     * @return the certificate and the CA's, PEM
      * @throws IllegalArgumentException if it is no EC key
      */
     String issue(Authority authority, String clusterId, int nodeId, byte[] publicKey);
 
     /**
-     * The secret with which a node proves that it has the authority's key, instead of a join token. It is different for
-     * each node.
+     * The secret with which a node proves that it has the CA's key, instead of a join token. It is different for each
+     * node.
      */
     String joinSecret(Authority authority, int nodeId);
 
     /** Expiry time of this node's certificate; empty without one. */
     Optional<Instant> expiresAt();
 
-    /** Whether this node's certificate is of the operator's own authority, so that the cluster issues none. */
+    /** Whether this node's certificate is of the operator's own CA, so that the cluster issues none. */
     boolean isOwn();
 }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Derives and compares the stored keys of passwords. A hash takes some milliseconds of processor time, whatever the
- * password. It runs on threads of its own, never on one that serves requests. Thread-safe.
+ * Derives and compares the stored keys of passwords. A hash takes some milliseconds of CPU time, whatever the password.
+ * It runs on threads of its own, never on one that serves requests. Thread-safe.
  *
  * <p>The futures fail with a {@link TakhinException} with OVERLOADED if too many hashes are queued.
  */

@@ -56,7 +56,7 @@ record FileRecordSlice(FileChannel channel, long start, int sizeBytes) implement
     }
 
     /**
-     * Happens only without consensus, when an operator truncates a log. In a cluster, a log is never truncated below
+     * Happens only on a standalone node, when an operator truncates a log. In a cluster, a log is never truncated below
      * its high watermark.
      */
     private static EOFException truncated(long position) {

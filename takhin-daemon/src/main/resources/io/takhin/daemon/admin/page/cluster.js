@@ -1,4 +1,4 @@
-/** The state that all views share, kept current by the watch stream of the node that serves the page. */
+/** The state that all views share, kept current by the watch stream of the node that serves the web UI. */
 import { call, CallError, lost, open } from './api.js';
 
 const { useEffect, useState } = preactHooks;
@@ -19,7 +19,7 @@ const STREAMS = ['takhin-watch-1', 'takhin-watch-2'];
  * @property {object} [cluster] the reply of cluster.info; absent before the first answer
  * @property {object} [health] the reply of health
  * @property {string} [text] both as JSON
- * @property {{sinceMs: number, message: string, refused: boolean}} [lost] set while the node that serves the page gives no
+ * @property {{sinceMs: number, message: string, refused: boolean}} [lost] set while the node that serves the web UI gives no
  *   answer, or only errors
  * @property {boolean} login whether a login is needed
  * @property {string} user the user that is logged in; empty without a login
@@ -136,7 +136,7 @@ async function readStream(signal) {
 /** Reads the stream until it ends, if this tab may have one. */
 async function streamed(signal) {
   for (const name of STREAMS) {
-    // Without a secure context there are no locks, and the page polls.
+    // Without a secure context there are no locks, and the web UI polls.
     const read = await navigator.locks?.request(name, { ifAvailable: true }, async lock => {
       if (lock) await readStream(signal);
       return lock !== null;
