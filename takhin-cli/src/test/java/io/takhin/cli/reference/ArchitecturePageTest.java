@@ -24,6 +24,7 @@ class ArchitecturePageTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+/)?([A-Z][a-z]+[A-Za-z]*)(?:[.(][^`]*)?`");
+    private static final Pattern MEMBER = Pattern.compile("`([A-Z][a-z]+[A-Za-z]*)\\.([A-Za-z]+)[`(]");
     private static final Set<String> OF_OTHERS =
             Set.of("UnifiedLog", "Optional", "Thread", "RuntimeException", "Error");
 
@@ -51,6 +52,37 @@ class ArchitecturePageTest {
         named.removeAll(classes);
         named.removeAll(OF_OTHERS);
         assertEquals(Set.of(), named);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md"})
+    void everyMemberThatItNamesIsInItsClass(String name) throws IOException {
+        // Given
+        var files = sources("src/main/java");
+        var members =
+                MEMBER.matcher(Files.readString(ROOT.resolve(name))).results().toList();
+
+        // When
+        var missing = new TreeSet<String>();
+        for (var member : members) {
+            if (!OF_OTHERS.contains(member.group(1)) && !declares(files, member.group(1), member.group(2))) {
+                missing.add(member.group(1) + "." + member.group(2));
+            }
+        }
+
+        // Then
+        assertFalse(members.isEmpty(), "no member was found in the page");
+        assertEquals(Set.of(), missing);
+    }
+
+    /** Whether a class of this name has a method or a record of that name. */
+    private static boolean declares(Set<Path> files, String type, String member) throws IOException {
+        for (var file : files) {
+            if (file.endsWith(type + ".java") && Files.readString(file).contains(" " + member + "(")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Test
