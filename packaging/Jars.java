@@ -17,7 +17,9 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Rewrites each jar in a directory: without the native libraries of other systems, with sorted entries that have the
- * same time, and uncompressed, because packages compress all jars together more effectively.
+ * same time, and uncompressed, because packages compress all jars together more effectively. The native libraries
+ * for compression are also unpacked into the subdirectory {@code native}; otherwise they would unpack themselves into a
+ * temporary directory, which a read-only file system doesn't have.
  *
  * <p>Run from source: {@code java Jars.java DIRECTORY ARCH EPOCH_SECONDS}, ARCH being x64 or arm64.
  */
@@ -25,6 +27,8 @@ final class Jars {
 
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final List<String> NATIVE = List.of(".so", ".dll", ".dylib", ".jnilib", ".a");
+
+    private static final List<String> UNPACKED = List.of("lz4-java-", "snappy-java-", "zstd-jni-");
 
     private final List<String> archNames;
     private final LocalDateTime time;
@@ -66,6 +70,9 @@ final class Jars {
             throw new IllegalStateException(jar + " has native libraries for Linux, but none of this processor's names "
                     + archNames + " is in them");
         }
+        if (UNPACKED.stream().anyMatch(jar.getFileName().toString()::startsWith)) {
+            unpack(jar, kept);
+        }
         var bytes = new ByteArrayOutputStream();
         try (var out = new ZipOutputStream(bytes)) {
             out.setMethod(ZipOutputStream.STORED);
@@ -76,6 +83,20 @@ final class Jars {
             }
         }
         Files.write(jar, bytes.toByteArray());
+    }
+
+    private static void unpack(Path jar, List<Part> parts) throws IOException {
+        var libraries = parts.stream()
+                .filter(part -> isNative(part) && !lower(part).contains("musl"))
+                .toList();
+        if (libraries.size() != 1) {
+            throw new IllegalStateException(jar + " has " + libraries.size() + " native libraries for this system");
+        }
+        var library = libraries.getFirst();
+        var directory = Files.createDirectories(jar.resolveSibling("native"));
+        // The launcher names the files, so they don't contain a version.
+        var name = Path.of(library.name()).getFileName().toString().replaceFirst("-[0-9][0-9.-]*\\.so$", ".so");
+        Files.write(directory.resolve(name), library.bytes());
     }
 
     private static List<Part> parts(Path jar) throws IOException {

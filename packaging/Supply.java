@@ -65,7 +65,7 @@ final class Supply {
 
     private void run(Path mavens, String version, Instant time) throws IOException {
         try (var files = Files.list(app.resolve("lib"))) {
-            files.forEach(jar -> jars.put(jar.getFileName().toString(), jar));
+            files.filter(Files::isRegularFile).forEach(jar -> jars.put(jar.getFileName().toString(), jar));
         }
         var bom = (ObjectNode) JSON.readTree(mavens.toFile());
         ((ObjectNode) bom.get("metadata")).put("timestamp", time.toString());

@@ -6,6 +6,7 @@
  *   <directory>/bin/takhin      this program
  *   <directory>/runtime/        the linked Java runtime
  *   <directory>/lib/            jars
+ *   <directory>/lib/native/     the native libraries for compression
  *   <directory>/files           sizes and times of the files that the caches were created from, in class path order
  *   <directory>/jvm/            access.jvm, serve.jvm, cli.jvm
  *   <directory>/quick           the commands that use the small cache, one per line
@@ -222,6 +223,10 @@ int main(int argc, char **argv) {
     if (temporary != NULL) {
         add(&arguments, format_text("-Djava.io.tmpdir=%s", temporary));
     }
+    /* Without these, LZ4, snappy and zstd unpack their libraries into the temporary directory. */
+    add(&arguments, format_text("-Djava.library.path=%s/lib/native", directory));
+    add(&arguments, format_text("-Dorg.xerial.snappy.use.systemlib=true"));
+    add(&arguments, format_text("-DZstdNativePath=%s/lib/native/libzstd-jni.so", directory));
     add(&arguments, format_text("-cp"));
     add(&arguments, class_path);
     add(&arguments, format_text("io.takhin.cli.Main"));

@@ -49,12 +49,12 @@ test_deb() { # DEB
   grep -q "127.0.0.1:$raft" "$work/members" || die "the package is no cluster of one: $(<"$work/members")"
   test_documentation
 
-  step 'package: compression where /tmp runs no programs'
+  step 'package: compression on a read-only file system'
   as_user TAKHIN_BOOTSTRAP="$admin" takhin topic create compressed >"$work/quiet"
   local codec
   for codec in gzip snappy lz4 zstd; do
     # shellcheck disable=SC2016 # the inner shell expands
-    quietly unshare -m sh -c 'mount -t tmpfs -o noexec,mode=1777 none /tmp && exec "$@"' sh \
+    quietly unshare -m sh -c 'for d in /tmp /var/tmp /dev/shm; do mount --bind $d $d && mount -o remount,bind,ro $d || exit; done; exec "$@"' sh \
       "${as_user[@]}" TAKHIN_BOOTSTRAP="$admin" takhin produce compressed --compression "$codec" <"$work/in" || die "$codec"
   done
 

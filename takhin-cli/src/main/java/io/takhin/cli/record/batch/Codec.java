@@ -2,17 +2,21 @@ package io.takhin.cli.record.batch;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4FrameInputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
+import org.xerial.snappy.SnappyError;
 import org.xerial.snappy.SnappyInputStream;
 import org.xerial.snappy.SnappyOutputStream;
 
@@ -52,6 +56,8 @@ public enum Codec {
         var compressed = new ByteArrayOutputStream(length / 2 + 64);
         try (var out = compressing(compressed)) {
             out.write(bytes, offset, length);
+        } catch (LinkageError | SnappyError e) {
+            throw notLoaded(e);
         }
         return compressed.toByteArray();
     }
@@ -64,7 +70,18 @@ public enum Codec {
     byte[] decompress(byte[] bytes, int offset, int length, int bytesMax) throws IOException {
         try (var in = decompressing(new ByteArrayInputStream(bytes, offset, length))) {
             return in.readNBytes(bytesMax);
+        } catch (LinkageError | SnappyError e) {
+            throw notLoaded(e);
         }
+    }
+
+    /** Except in packages for Linux, the libraries unpack their native code into a temporary directory. */
+    private TakhinException notLoaded(Error cause) {
+        return TakhinException.of(
+                        ErrorCode.STORAGE,
+                        "can't load the native library for " + name().toLowerCase(Locale.ROOT),
+                        cause)
+                .withHint("make " + System.getProperty("java.io.tmpdir") + " writable, or install a package for Linux");
     }
 
     private OutputStream compressing(OutputStream out) throws IOException {
