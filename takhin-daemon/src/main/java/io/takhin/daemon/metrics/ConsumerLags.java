@@ -5,7 +5,8 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
-import io.takhin.daemon.port.group.ConsumerGroupAdmin.Committed;
+import io.takhin.daemon.port.group.ConsumerPosition;
+import io.takhin.daemon.port.log.PartitionStatus;
 import io.takhin.daemon.port.log.UnreadRecords;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,8 +51,8 @@ final class ConsumerLags {
     private final Supplier<ConsumerGroupAdmin> groups;
     private final InstantSource clock;
     private Map<Consumed, OffsetTimes> times = Map.of();
-    /** Committed offsets that are known to be followed by a record for the consumer group. */
-    private final Map<Consumed, Long> unread = new HashMap<>();
+    /** Offsets that are known to be followed by a record for the consumer group. */
+    private final Map<Consumed, Unread> unread = new HashMap<>();
 
     /** The lags of the measurement in progress. */
     private final Map<LagHistory.Consumed, Long> measured = new LinkedHashMap<>();
@@ -59,6 +60,9 @@ final class ConsumerLags {
     private final LagHistory history = new LagHistory();
     private int lookUps;
     private volatile View view = new View(List.of(), 0);
+
+    /** The record may belong to an open transaction, so it is known only until the last stable offset changes. */
+    private record Unread(long offset, long lastStableOffset) {}
 
     /** A partition and a consumer group that reads it. */
     private record Consumed(String group, PartitionId partition) {}
@@ -105,8 +109,14 @@ final class ConsumerLags {
         measured.clear();
         for (var group : found) {
             var offsets = answer(groups.get().offsets(group.name(), TIMEOUT));
-            complete &= offsets.isPresent();
-            lags.addAll(lags(group.name(), offsets.orElse(List.of()), next));
+            var members = group.state().equals("Empty")
+                    ? Optional.of(List.<ConsumerGroupAdmin.Member>of())
+                    : answer(groups.get().describe(group.name(), TIMEOUT)).map(ConsumerGroupAdmin.Description::members);
+            if (offsets.isPresent() && members.isPresent()) {
+                lags.addAll(lags(group.name(), ConsumerPosition.of(members.get(), offsets.get()), next));
+            } else {
+                complete = false;
+            }
         }
         times = next;
         unread.keySet().retainAll(next.keySet());
@@ -119,29 +129,27 @@ final class ConsumerLags {
         return complete;
     }
 
-    private List<ConsumerLag> lags(String group, List<Committed> offsets, Map<Consumed, OffsetTimes> next)
+    private List<ConsumerLag> lags(
+            String group,
+            Map<ConsumerGroupAdmin.NamedPartition, ConsumerPosition> positions,
+            Map<Consumed, OffsetTimes> next)
             throws InterruptedException {
         var topics = new HashMap<String, ConsumerLag>();
-        for (var committed : offsets) {
-            var name = committed.partition().topic();
+        for (var position : positions.entrySet()) {
+            var name = position.getKey().topic();
+            int number = position.getKey().partition();
             var topic = backend.get().metadata().topic(name);
-            if (topic.isEmpty()
-                    || topic.get().partitionCount() <= committed.partition().partition()) {
+            if (topic.isEmpty() || topic.get().partitionCount() <= number) {
                 continue;
             }
-            var id = topic.get().partition(committed.partition().partition());
+            var id = topic.get().partition(number);
             var known = answer(backend.get().fetchStatus(id));
             if (known.isPresent()) {
                 var status = known.get();
-                long from = unread(
-                        new Consumed(group, id),
-                        Math.max(committed.offset(), status.startOffset()),
-                        status.highWatermark());
+                long from =
+                        unread(new Consumed(group, id), position.getValue().firstUnread(status.startOffset()), status);
                 long records = Math.max(0, status.highWatermark() - from);
-                measured.put(
-                        new LagHistory.Consumed(
-                                group, name, committed.partition().partition()),
-                        records);
+                measured.put(new LagHistory.Consumed(group, name, number), records);
                 long ageMs = ageMs(new Consumed(group, id), from, status.highWatermark(), next);
                 topics.merge(name, new ConsumerLag(group, name, records, ageMs), ConsumerLags::sum);
             }
@@ -150,14 +158,16 @@ final class ConsumerLags {
     }
 
     /** The first unread offset; the end if only transaction markers and aborted records follow. */
-    private long unread(Consumed consumed, long from, long end) throws InterruptedException {
-        if (from < end && !Long.valueOf(from).equals(unread.get(consumed))) {
+    private long unread(Consumed consumed, long from, PartitionStatus status) throws InterruptedException {
+        long end = status.highWatermark();
+        var now = new Unread(from, status.lastStableOffset());
+        if (from < end && !now.equals(unread.get(consumed))) {
             var any = UnreadRecords.any(backend.get(), consumed.partition, from, end)
                     .thenApply(Outcome::done);
             if (!answer(any).orElse(true)) {
                 return end;
             }
-            unread.put(consumed, from);
+            unread.put(consumed, now);
         }
         return from;
     }

@@ -61,7 +61,8 @@ enum Metric {
             GROUPS,
             GAUGE,
             "takhin_consumer_lag_records",
-            "Committed records after the offsets of a consumer group, over all partitions of a topic.",
+            "Records that a consumer group has not committed, as takhin group lag counts them, over all partitions of a"
+                    + " topic. An assigned partition without a committed offset counts with all its records.",
             "group",
             "topic"),
     LAG_SECONDS(

@@ -40,6 +40,19 @@ class ConsumerLagsTest {
     }
 
     @Test
+    void countsAllRecordsOfAnAssignedPartitionWithoutACommit() throws InterruptedException {
+        // Given
+        backend.answerReads(ScriptedBackend.header(START_MS - 9000), ScriptedBackend.header(START_MS - 9000));
+        groups.assign("billing", "orders", 0);
+
+        // When
+        measureAfter(0);
+
+        // Then
+        assertEquals(List.of(billing(100, 9000)), lags.view().lags());
+    }
+
+    @Test
     void countsTheAgeOfUnreadRecordsFromTheTimeTheyWereAppended() throws InterruptedException {
         // Given
         groups.commit("billing", "orders", 0, 100);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,9 +20,16 @@ final class ScriptedConsumerGroups implements ConsumerGroupAdmin {
     /** Whether the coordinator is being loaded and refuses requests for offsets. */
     boolean loading;
 
+    private final Map<String, Member> members = new TreeMap<>();
+
     void commit(String group, String topic, int partition, long offset) {
         offsets.computeIfAbsent(group, _ -> new TreeMap<>(Comparator.comparing(NamedPartition::toString)))
                 .put(new NamedPartition(topic, partition), offset);
+    }
+
+    void assign(String group, String topic, int partition) {
+        offsets.computeIfAbsent(group, _ -> new TreeMap<>(Comparator.comparing(NamedPartition::toString)));
+        members.put(group, new Member("m", Optional.empty(), "app", "", List.of(new NamedPartition(topic, partition))));
     }
 
     void remove(String group) {
@@ -31,7 +39,7 @@ final class ScriptedConsumerGroups implements ConsumerGroupAdmin {
     @Override
     public CompletableFuture<Outcome<List<Group>>> coordinatedHere(Duration timeout) {
         return done(offsets.keySet().stream()
-                .map(name -> new Group(name, "consumer", "Empty", 1))
+                .map(name -> new Group(name, "consumer", members.containsKey(name) ? "Stable" : "Empty", 1))
                 .toList());
     }
 
@@ -53,7 +61,7 @@ final class ScriptedConsumerGroups implements ConsumerGroupAdmin {
 
     @Override
     public CompletableFuture<Outcome<Description>> describe(String name, Duration timeout) {
-        throw new UnsupportedOperationException();
+        return done(new Description(new Group(name, "consumer", "Stable", 1), "", List.of(members.get(name))));
     }
 
     @Override

@@ -9,10 +9,10 @@ import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.NamedPartition;
+import io.takhin.daemon.port.group.ConsumerPosition;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.UnreadRecords;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Method group.lag. The reply includes the partitions that the consumer group reads or has committed offsets for, and
@@ -42,26 +41,24 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroup
     @Override
     public ConsumerGroupLag.Reply handle(ConsumerGroupLag.Request request, Call call) {
         var found = groups.describe(request.name(), call);
-        var readers = readers(found);
-        var committed = groups.offsets(request.name(), call);
+        var positions =
+                ConsumerPosition.of(found.members(), call.read(groups.groups().offsets(request.name(), call.left())));
         var requested = new HashSet<>(request.topics());
         var shown = new TreeSet<>(ConsumerGroups.ORDER);
-        shown.addAll(readers.keySet());
-        shown.addAll(committed.keySet());
+        shown.addAll(positions.keySet());
         shown.removeIf(partition -> !requested.isEmpty() && !requested.contains(partition.topic()));
         shown.addAll(groups.ofTopics(requested));
         // Looked up once, because topics can be deleted meanwhile.
         var existing = new LinkedHashMap<NamedPartition, PartitionId>();
         shown.forEach(partition -> groups.partition(partition).ifPresent(id -> existing.put(partition, id)));
-        var partitions = partitions(existing, readers, committed, call);
+        var partitions = partitions(existing, positions, call);
         return new ConsumerGroupLag.Reply(
                 request.name(), found.group().state(), ConsumerGroupLag.total(partitions), partitions);
     }
 
     private List<ConsumerGroupLag.Partition> partitions(
             SequencedMap<NamedPartition, PartitionId> existing,
-            Map<NamedPartition, String> readers,
-            Map<NamedPartition, Long> committed,
+            Map<NamedPartition, ConsumerPosition> positions,
             Call call) {
         var shown = List.copyOf(existing.keySet());
         var ids = List.copyOf(existing.values());
@@ -71,36 +68,25 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroup
             unread.add(UnreadRecords.any(
                     records,
                     ids.get(i),
-                    from(committed.get(shown.get(i)), ranges.get(i)),
+                    positions
+                            .getOrDefault(shown.get(i), ConsumerPosition.NONE)
+                            .firstUnread(ranges.get(i).start()),
                     ranges.get(i).end()));
         }
         var partitions = new ArrayList<ConsumerGroupLag.Partition>();
         for (int i = 0; i < ids.size(); i++) {
             var partition = shown.get(i);
-            @Nullable Long offset = committed.get(partition);
+            var position = positions.getOrDefault(partition, ConsumerPosition.NONE);
             var range = ranges.get(i);
             boolean any = call.result(unread.get(i));
             partitions.add(new ConsumerGroupLag.Partition(
                     partition.topic(),
                     partition.partition(),
-                    offset,
+                    position.committed(),
                     range.end(),
-                    any ? range.end() - from(offset, range) : 0,
-                    readers.get(partition)));
+                    any ? range.end() - position.firstUnread(range.start()) : 0,
+                    position.member()));
         }
         return List.copyOf(partitions);
-    }
-
-    /** The first offset that the consumer group has not read. */
-    private static long from(@Nullable Long committed, Offsets.Range range) {
-        return committed == null ? range.start() : Math.max(committed, range.start());
-    }
-
-    private static Map<NamedPartition, String> readers(ConsumerGroupAdmin.Description found) {
-        var readers = new HashMap<NamedPartition, String>();
-        for (var member : found.members()) {
-            member.assigned().forEach(partition -> readers.put(partition, member.id()));
-        }
-        return readers;
     }
 }

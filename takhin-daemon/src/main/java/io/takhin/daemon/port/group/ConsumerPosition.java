@@ -1,0 +1,44 @@
+package io.takhin.daemon.port.group;
+
+import io.takhin.daemon.port.group.ConsumerGroupAdmin.Committed;
+import io.takhin.daemon.port.group.ConsumerGroupAdmin.Member;
+import io.takhin.daemon.port.group.ConsumerGroupAdmin.NamedPartition;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a consumer group is in a partition. This is the one definition of lag, for commands, metrics and the web UI: a
+ * consumer group lags in every partition that is assigned to a member or has a committed offset, by the offsets from
+ * {@link #firstUnread} to the high watermark. If {@link io.takhin.daemon.port.log.UnreadRecords} finds no record for
+ * consumers among them, the lag is 0.
+ *
+ * @param committed its committed offset, null for none
+ * @param member the id of the member that the partition is assigned to, null for none
+ */
+public record ConsumerPosition(
+        @Nullable Long committed, @Nullable String member) {
+
+    /** The position in a partition that the consumer group has never read. */
+    public static final ConsumerPosition NONE = new ConsumerPosition(null, null);
+
+    /** The positions of a consumer group with these members and offsets, the committed ones first. */
+    public static Map<NamedPartition, ConsumerPosition> of(List<Member> members, List<Committed> offsets) {
+        var positions = new LinkedHashMap<NamedPartition, ConsumerPosition>();
+        offsets.forEach(offset -> positions.put(offset.partition(), new ConsumerPosition(offset.offset(), null)));
+        for (var member : members) {
+            for (var partition : member.assigned()) {
+                positions.put(
+                        partition,
+                        new ConsumerPosition(positions.getOrDefault(partition, NONE).committed, member.id()));
+            }
+        }
+        return positions;
+    }
+
+    /** The first offset that counts as unread, in a partition with this start offset. */
+    public long firstUnread(long startOffset) {
+        return committed == null ? startOffset : Math.max(committed, startOffset);
+    }
+}
