@@ -2,13 +2,13 @@
 # To use it: put it into /usr/share/bash-completion/completions/takhin or ~/.local/share/bash-completion/completions/takhin,
 # or load it from ~/.bashrc:  eval "$(takhin completion bash)"
 #
-# Topics, groups and servers are those that commands saw last, read from ~/.cache/takhin/names; nothing is started at TAB.
+# Topics, groups and servers are read from ~/.cache/takhin/names, where commands record them. TAB runs takhin to list them at most once a minute.
 # Works with bash 3.2, the version of macOS, which has neither mapfile nor compopt.
 
 # What may follow a path of words: groups and commands.
 _takhin_words() {
   case $1 in
-    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug members add-voter add-learner promote remove-server set-voters leader server user acl quota security login token serve init backup snapshot recover context config repl batch help completion schema version' ;;
+    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug members add-voter add-learner promote remove-server set-voters leader server user acl quota security login logout token serve init backup snapshot recover context config repl batch help completion schema version' ;;
     'format') REPLY='check' ;;
     'topic') REPLY='create list describe alter add-partitions trim delete' ;;
     'group') REPLY='list describe lag seek delete' ;;
@@ -50,7 +50,7 @@ _takhin_options() {
     'group list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'group describe') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'group lag') REPLY='--topic --max --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'group seek') REPLY='--to --topic --partition --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'group seek') REPLY='--to --shift-by --topic --partition --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'group delete') REPLY='--if-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'cluster info') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'health') REPLY='--min-tolerance --acknowledge --delete-unreadable --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
@@ -68,7 +68,7 @@ _takhin_options() {
     'add-voter') REPLY='--keep-learner --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'add-learner') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'promote') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'remove-server') REPLY='--unsafe-allow-quorum-loss --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'remove-server') REPLY='--unsafe-allow-quorum-loss --if-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'set-voters') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'leader') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'leader show') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
@@ -92,6 +92,7 @@ _takhin_options() {
     'security close') REPLY='--until --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'security open') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'login') REPLY='--password-file --ca --ca-hash --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'logout') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'token create') REPLY='--user --ttl --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'token list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'token revoke') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
@@ -144,7 +145,8 @@ _takhin_value() {
     'topic trim -p' | 'topic trim --partition') REPLY='' ;;
     'group lag -t' | 'group lag --topic') REPLY='topic' ;;
     'group lag --max') REPLY='' ;;
-    'group seek --to') REPLY='start end earliest latest -10 -5m -1h' ;;
+    'group seek --to') REPLY='start end earliest latest end-10 -5m -1h' ;;
+    'group seek --shift-by') REPLY='' ;;
     'group seek -t' | 'group seek --topic') REPLY='topic' ;;
     'group seek -p' | 'group seek --partition') REPLY='' ;;
     'check perf --p99') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
@@ -353,6 +355,14 @@ _takhin_names() {
     _takhin_contexts
     key=${current:+context-$current}
     key=${key:-at-127.0.0.1:7070}
+  fi
+  local seen="$key $1" list=("${1%s}" list)
+  if [[ $seen != "${_takhin_listed:-}" ]] || ((SECONDS - _takhin_listed_at >= 60)); then
+    [[ $1 != servers ]] || list=(cluster info)
+    [[ -z $bootstrap ]] || list+=(--bootstrap "$bootstrap")
+    [[ -z $context ]] || list+=(--context "$context")
+    "${words[0]}" "${list[@]}" --timeout 1s </dev/null >/dev/null 2>&1
+    _takhin_listed=$seen _takhin_listed_at=$SECONDS
   fi
   names=()
   [[ -r $directory/takhin/names/${key//\//_}/$1 ]] || return 0

@@ -2,7 +2,7 @@
 # To use it: put it into /usr/share/bash-completion/completions/takhin or ~/.local/share/bash-completion/completions/takhin,
 # or load it from ~/.bashrc:  eval "$(takhin completion bash)"
 #
-# Topics, groups and servers are those that commands saw last, read from ~/.cache/takhin/names; nothing is started at TAB.
+# Topics, groups and servers are read from ~/.cache/takhin/names, where commands record them. TAB runs takhin to list them at most once a minute.
 # Works with bash 3.2, the version of macOS, which has neither mapfile nor compopt.
 
 # What may follow a path of words: groups and commands.
@@ -78,6 +78,14 @@ _takhin_names() {
     _takhin_contexts
     key=${current:+context-$current}
     key=${key:-at-@bootstrap@}
+  fi
+  local seen="$key $1" list=("${1%s}" list)
+  if [[ $seen != "${_takhin_listed:-}" ]] || ((SECONDS - _takhin_listed_at >= 60)); then
+    [[ $1 != servers ]] || list=(cluster info)
+    [[ -z $bootstrap ]] || list+=(--bootstrap "$bootstrap")
+    [[ -z $context ]] || list+=(--context "$context")
+    "${words[0]}" "${list[@]}" --timeout 1s </dev/null >/dev/null 2>&1
+    _takhin_listed=$seen _takhin_listed_at=$SECONDS
   fi
   names=()
   [[ -r $directory/takhin/names/${key//\//_}/$1 ]] || return 0

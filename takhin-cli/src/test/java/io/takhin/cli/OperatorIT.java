@@ -3,13 +3,21 @@ package io.takhin.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.cli.client.Connections;
+import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.DevNode;
 import io.takhin.cli.fake.ProgramCommand;
+import io.takhin.cli.user.LoginFiles;
+import io.takhin.cli.user.SavedLogin;
+import io.takhin.cli.user.UserDirectories;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.ClusterInfo;
+import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.common.admin.security.TokenList;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicList;
 import java.io.IOException;
@@ -254,6 +262,35 @@ class OperatorIT {
         assertEquals("1\n2\n3\n", next.out(), next.err());
         assertEquals(0, next.code(), next.err());
         silent.close(CloseOptions.timeout(Duration.ZERO));
+    }
+
+    @Test
+    void usesALoginAtEveryAddressOfItsClusterUntilLogout(@TempDir Path home) throws IOException {
+        // Given: the login of another cluster that had this address before
+        var files = new LoginFiles(new UserDirectories(Map.of("HOME", home.toString())));
+        var other = new LoginFiles.Entry(
+                LoginFiles.VERSION, "other", List.of(address), "eve", "1", new SavedLogin("takhin_1.x", ""));
+        files.write(other);
+        var password = Files.writeString(home.resolve("password"), "their secret\n");
+        Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
+        Clients clients = Connections::open;
+        var cli = new CliRun(clients).env("HOME", home.toString());
+        var alias = address.replace("127.0.0.1", "localhost");
+        for (var verb : List.of(List.of("user", "create"), List.of("login"))) {
+            var words = new ArrayList<>(verb);
+            words.addAll(List.of("joe", "--password-file", password.toString(), "--bootstrap", address));
+            assertEquals(ExitCode.OK, cli.run(words.toArray(String[]::new)), cli::err);
+        }
+
+        // When
+        var codes = List.of(cli.run("logout", "--bootstrap", alias), cli.run("logout", "--bootstrap", address));
+
+        // Then
+        assertEquals(List.of(ExitCode.OK, ExitCode.OK), codes, cli.err());
+        assertTrue(cli.out().endsWith("logged out joe\nunchanged: not logged in to this cluster\n"), cli.out());
+        assertEquals(List.of(other.at(List.of())), files.read());
+        assertTrue(client.call(SecurityMethods.TOKEN_LIST, new TokenList.Request(), DEADLINE).tokens().stream()
+                .noneMatch(token -> token.user().equals("joe")));
     }
 
     /** A member that has got its partitions and polls no more. */

@@ -22,7 +22,7 @@ public final class Connections {
 
     /** Creates a client of the cluster selected by the global options. */
     public static AdminClient open(Globals globals) {
-        return open(globals, SavedLogin.of(globals.target()));
+        return open(globals, Logins.of(globals));
     }
 
     /** Creates a client of that cluster with this login instead of the stored one. */
@@ -43,7 +43,7 @@ public final class Connections {
         return all;
     }
 
-    private static Login login(SavedLogin saved) {
+    static Login login(SavedLogin saved) {
         return new Login(
                 saved.token().isEmpty() ? null : saved.token(),
                 saved.authority().isEmpty() ? null : ServerTrust.of(saved.authority()));

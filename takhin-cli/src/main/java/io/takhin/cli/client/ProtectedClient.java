@@ -61,12 +61,6 @@ public final class ProtectedClient implements AdminClient {
 
     private void guard(Record request) {
         var isProtected = globals.target().protectedName();
-        var damage = globals.target().damage();
-        if (damage.isPresent() && !isDryRun(request)) {
-            // Its user may have selected another cluster.
-            throw new TakhinException(damage.get()
-                    .withHint("nothing was changed; repair the file, or name the cluster with --bootstrap"));
-        }
         var confirmed = globals.confirmCluster();
         if (isProtected.equals(confirmed) || isDryRun(request)) {
             return;

@@ -1,5 +1,6 @@
 package io.takhin.cli.cluster;
 
+import io.takhin.cli.client.Logins;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
@@ -7,7 +8,6 @@ import io.takhin.cli.command.Globals;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.console.Console;
 import io.takhin.cli.output.View;
-import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.cluster.ClusterInfo;
@@ -77,10 +77,7 @@ public record UiCommand(Clients clients) implements Command {
 
     /** Passwords must not be sent unencrypted to another machine. */
     private static String scheme(HostPort address, Globals globals) {
-        return address.isLoopback()
-                        || SavedLogin.of(globals.target()).authority().isEmpty()
-                ? "http"
-                : "https";
+        return address.isLoopback() || Logins.of(globals).authority().isEmpty() ? "http" : "https";
     }
 
     private static void open(String url, Console console) {

@@ -126,6 +126,9 @@ public final class Values {
         if (spec != null) {
             return _ -> spec;
         }
+        if (word.matches("end-[0-9]+")) {
+            return offset(word.substring("end".length()));
+        }
         var age = word.startsWith("@-") ? word.substring(2) : word.startsWith("-") ? word.substring(1) : "";
         try {
             if (!age.isEmpty() && Character.isLetter(age.charAt(age.length() - 1))) {

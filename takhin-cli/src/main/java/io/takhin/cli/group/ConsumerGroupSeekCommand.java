@@ -2,6 +2,7 @@ package io.takhin.cli.group;
 
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
+import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
@@ -16,21 +17,30 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.group.ConsumerGroupSeek.Moved;
 import io.takhin.common.admin.topic.Change;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** {@code group seek}. */
 public record ConsumerGroupSeekCommand(Clients clients) implements Command {
 
-    private static final Option<Function<InstantSource, OffsetSpec>> TO = Option.required(
-            "--to",
-            "OFFSET",
-            "the new offset: start, end, N, -N (before the end), -5m (before now) or a time",
-            Values::offset);
+    private static final Option<Optional<Function<InstantSource, OffsetSpec>>> TO = Option.value(
+                    "--to",
+                    "OFFSET",
+                    "the new offset: start, end, N, end-N, -5m (before now) or a time",
+                    ConsumerGroupSeekCommand::offset)
+            .completing(new Completes.Offsets(List.of("start", "end", "earliest", "latest", "end-10", "-5m", "-1h")));
+    private static final Option<Optional<Long>> SHIFT_BY = Option.value(
+            "--shift-by",
+            "N",
+            "move the committed offset by N, backwards if N is negative",
+            ConsumerGroupSeekCommand::shift);
     private static final Option<List<String>> TOPICS =
             ConsumerGroupOptions.topics("only this topic; repeatable (default: all topics with committed offsets)");
     private static final Option<List<Integer>> PARTITIONS =
@@ -52,23 +62,55 @@ public record ConsumerGroupSeekCommand(Clients clients) implements Command {
                         + " the existing records becomes the nearest one inside.")
                 .details("With -t a group that does not exist is created, so that its consumers start there.")
                 .arguments(ConsumerGroupOptions.GROUP)
-                .options(TO, TOPICS, PARTITIONS, DryRun.OPTION)
+                .details("One of --to and --shift-by is required. --to +N and --to -N are refused, because they could"
+                        + " mean a shift. A shift forward skips records, so with several partitions it needs -t"
+                        + " and -p.")
+                .options(TO, SHIFT_BY, TOPICS, PARTITIONS, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin group seek billing --to start --dry-run", "the lag if it read everything again")
                 .example("takhin group seek billing --to @2026-01-31T00:00:00Z -t orders", "one topic, from a time on")
+                .example(
+                        "takhin group seek billing --shift-by 1 -t orders -p 3",
+                        "skip a record that can't be processed")
                 .output(ConsumerGroupSeek.Reply.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException {
+        if (invocation.get(TO).isPresent() == invocation.get(SHIFT_BY).isPresent()) {
+            throw TakhinException.of(ErrorCode.USAGE, "specify either --to or --shift-by")
+                    .withHint("see: takhin group seek --help");
+        }
         var request = new ConsumerGroupSeek.Request(
                 invocation.get(ConsumerGroupOptions.GROUP),
                 invocation.get(TOPICS),
                 invocation.get(PARTITIONS),
-                invocation.get(TO).apply(invocation.console().clock()),
+                invocation
+                        .get(TO)
+                        .map(to -> to.apply(invocation.console().clock()))
+                        .orElse(OffsetSpec.START),
+                invocation.get(SHIFT_BY).orElse(null),
                 invocation.get(DryRun.OPTION));
         invocation.print(VIEW, clients.call(invocation, AdminMethods.GROUP_SEEK, request));
+    }
+
+    private static Function<InstantSource, OffsetSpec> offset(String word) {
+        if (word.matches("[+-][0-9]+")) {
+            throw new IllegalArgumentException(
+                    "\"" + word + "\" is ambiguous: to move the committed offset use --shift-by " + word
+                            + (word.startsWith("-") ? ", to go before the end --to end" + word : ""));
+        }
+        return Values.offset(word);
+    }
+
+    private static long shift(String word) {
+        try {
+            return Long.parseLong(word);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "invalid shift \"" + word + "\": expected a number such as 1 or -100", e);
+        }
     }
 
     private static List<Block> layout(ConsumerGroupSeek.Reply reply, boolean wide) {

@@ -14,6 +14,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.MembersList;
 import io.takhin.common.admin.member.MembersList.Member;
 import io.takhin.common.admin.member.MembersList.Role;
+import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public record MembersPruneCommand(Clients clients) implements Command {
         int done = 0;
         try {
             for (var id : dead) {
-                RemoveServerCommand.remove(clients, invocation, id, false, !apply);
+                RemoveServerCommand.remove(clients, invocation, new MembersRemove.Request(id, false, true, !apply));
                 done++;
             }
         } catch (TakhinException e) {

@@ -22,6 +22,8 @@ public record RemoveServerCommand(Clients clients) implements Command {
     private static final Option<Boolean> UNSAFE =
             Option.flag("--unsafe-allow-quorum-loss", "remove it even if the remaining live voters are no quorum");
 
+    private static final Option<Boolean> IF_EXISTS = Option.flag("--if-exists", "succeed if the node is not a member");
+
     @Override
     public Description description() {
         return Description.of("remove-server", "remove a node from the cluster")
@@ -33,10 +35,10 @@ public record RemoveServerCommand(Clients clients) implements Command {
                 .details("The node stops and refuses to start with its old data: run \"takhin server reset\" on its"
                         + " directory before you add it again.")
                 .arguments(ID)
-                .details("A node that is not a member is not an error: the output says unchanged, and the exit code is"
-                        + " 0.")
-                .options(UNSAFE, DryRun.OPTION)
-                .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
+                .details("If the node is not a member, the exit code is 3. Scripts that may repeat the command add"
+                        + " --if-exists.")
+                .options(UNSAFE, IF_EXISTS, DryRun.OPTION)
+                .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin remove-server 3 --dry-run", "show quorum and tolerance before and after")
                 .example("takhin remove-server 3", "remove node 3")
                 .output(MembershipReply.class)
@@ -49,14 +51,14 @@ public record RemoveServerCommand(Clients clients) implements Command {
         if (!dryRun) {
             invocation.confirm("Remove node " + invocation.get(ID) + " from the cluster?");
         }
-        invocation.print(
-                ChangeView.VIEW, remove(clients, invocation, invocation.get(ID), invocation.get(UNSAFE), dryRun));
+        var request = new MembersRemove.Request(
+                invocation.get(ID), invocation.get(UNSAFE), invocation.get(IF_EXISTS), dryRun);
+        invocation.print(ChangeView.VIEW, remove(clients, invocation, request));
     }
 
     /** Removes a node; one that is not a member is no error. */
-    static MembershipReply remove(Clients clients, Invocation invocation, String id, boolean unsafe, boolean dryRun)
+    static MembershipReply remove(Clients clients, Invocation invocation, MembersRemove.Request request)
             throws InterruptedException {
-        var request = new MembersRemove.Request(id, unsafe, true, dryRun);
         return Progress.call(clients, invocation, AdminMethods.MEMBERS_REMOVE, request, Progress.EMPTIED);
     }
 }

@@ -75,12 +75,6 @@ public final class Cli {
     private ExitCode run(Parser.Run run) {
         var invocation = new Invocation(Map.copyOf(run.values()), run.globals(), console);
         var code = run(run.command(), invocation);
-        if (code != ExitCode.USAGE) {
-            run.globals()
-                    .target()
-                    .damage()
-                    .ifPresent(damage -> invocation.note("takhin: the contexts are ignored: " + damage.message()));
-        }
         invocation.closingLines().forEach(console.err()::println);
         return code;
     }

@@ -88,6 +88,7 @@ final class CommandList {
             new Entry("security close", Section.SECURITY),
             new Entry("security open", Section.SECURITY),
             new Entry("login", Section.SECURITY),
+            new Entry("logout", Section.SECURITY),
             new Entry("token create", Section.SECURITY),
             new Entry("token list", Section.SECURITY),
             new Entry("token revoke", Section.SECURITY),

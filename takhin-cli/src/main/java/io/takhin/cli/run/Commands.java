@@ -52,6 +52,7 @@ import io.takhin.cli.security.AclPutCommand;
 import io.takhin.cli.security.CaCommand;
 import io.takhin.cli.security.JoinTokenCommand;
 import io.takhin.cli.security.LoginCommand;
+import io.takhin.cli.security.LogoutCommand;
 import io.takhin.cli.security.SecurityChangeCommand;
 import io.takhin.cli.security.SecurityStatusCommand;
 import io.takhin.cli.security.TokenCreateCommand;
@@ -173,6 +174,7 @@ public final class Commands {
             case "security close" -> new SecurityChangeCommand(clients, true);
             case "security open" -> new SecurityChangeCommand(clients, false);
             case "login" -> new LoginCommand(terminals);
+            case "logout" -> new LogoutCommand();
             case "token create" -> new TokenCreateCommand(clients);
             case "token list" -> new TokenListCommand(clients);
             case "token revoke" -> new TokenRevokeCommand(clients);

@@ -1,24 +1,31 @@
 package io.takhin.cli.security;
 
 import io.takhin.cli.client.Connections;
+import io.takhin.cli.client.Logins;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.command.Globals;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.View;
 import io.takhin.cli.terminal.TerminalLease;
+import io.takhin.cli.user.LoginFiles;
 import io.takhin.cli.user.SavedLogin;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.PresentedCa;
+import io.takhin.common.admin.cluster.ClusterId;
+import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.common.admin.security.TokenCreate;
 import io.takhin.common.admin.security.UserLogin;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -43,9 +50,9 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
     @Override
     public Description description() {
         return Description.of("login", "log in to a cluster for 12 hours")
-                .details("The login is stored in ~/.config/takhin/logins, for the current context or the given"
-                        + " addresses, and used by later commands. No login is needed on a node itself: run"
-                        + " commands with sudo, or as a member of the UNIX group takhin.")
+                .details("The login is stored in ~/.config/takhin/logins, and used by later commands for this cluster,"
+                        + " at any of its addresses and in any context, until takhin logout. No login is needed"
+                        + " on a node itself: run commands with sudo, or as a member of the UNIX group takhin.")
                 .details("On the first login the command shows the cluster's certificate authority. Compare its hash"
                         + " with that of takhin security status on a node, or pass it with --ca-hash.")
                 .details("Scripts set TAKHIN_TOKEN_FILE to the file of a token from takhin token create, and"
@@ -61,16 +68,52 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        var target = invocation.globals().target();
-        var authority = authority(invocation, SavedLogin.of(target));
+
+        var authority = authority(invocation, Logins.of(invocation.globals()));
         var user = invocation.get(SecurityOptions.USER);
         var password = Secrets.password(invocation, terminals, false);
         try (var client = Connections.open(invocation.globals(), new SavedLogin("", authority))) {
             var request = new UserLogin.Request(user, password);
             var reply = client.call(
                     SecurityMethods.LOGIN, request, invocation.globals().timeoutOrDefault());
-            new SavedLogin(reply.token(), authority).write(target);
+            store(invocation, reply, authority);
             invocation.print(VIEW, new Done(user, reply.expiresAt()));
+        }
+    }
+
+    private static void store(Invocation invocation, TokenCreate.Reply token, String authority) {
+        var globals = invocation.globals();
+        var login = new SavedLogin(token.token(), authority);
+        // Without the token, which a node other than the one that issued it may not know yet.
+        try (var client = Connections.open(globals, new SavedLogin("", authority))) {
+            var addresses = Connections.endpoints(globals).stream()
+                    .map(Endpoint::toString)
+                    .toList();
+            new LoginFiles(globals.target().directories())
+                    .write(new LoginFiles.Entry(
+                            LoginFiles.VERSION,
+                            clusterId(client, globals, login),
+                            addresses,
+                            token.user(),
+                            token.id(),
+                            login));
+        }
+    }
+
+    private static String clusterId(AdminClient anonymous, Globals globals, SavedLogin login) {
+        try {
+            return anonymous
+                    .call(AdminMethods.CLUSTER_ID, new ClusterId.Request(), globals.timeoutOrDefault())
+                    .clusterId();
+        } catch (TakhinException e) {
+            if (e.error().code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+        }
+        // A node that supports only feature level 5 does not have that method.
+        try (var client = Connections.open(globals, login)) {
+            return client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), globals.timeoutOrDefault())
+                    .clusterId();
         }
     }
 
@@ -110,8 +153,8 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         }
     }
 
-    private static void requireLocal(Endpoint endpoint) throws IOException {
-        if (!endpoint.isLocal() && !InetAddress.getByName(endpoint.host()).isLoopbackAddress()) {
+    private static void requireLocal(Endpoint endpoint) {
+        if (!Logins.isOnThisMachine(endpoint)) {
             throw TakhinException.of(
                             ErrorCode.REFUSED, "without TLS the password would be sent unencrypted to " + endpoint)
                     .withHint("set admin.tlsCertificateFile and admin.tlsKeyFile on the node");

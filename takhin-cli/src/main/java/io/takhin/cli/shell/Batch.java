@@ -63,6 +63,31 @@ final class Batch {
         }
     }
 
+    /** Runs the lines of a REPL without a terminal, which also knows the REPL's own commands. */
+    void runPipedRepl(InputStream in) throws IOException, InterruptedException {
+        var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+        var history = new StringBuilder();
+        for (var item = next(reader); item.isPresent(); item = next(reader)) {
+            var words = new ArrayList<>(item.get().words());
+            history.append(String.format("%5d  %s%n", item.get().line(), String.join(" ", words)));
+            var own = ReplCommands.of(words);
+            if (own == ReplCommands.EXIT) {
+                return;
+            }
+            if (own == ReplCommands.HISTORY) {
+                console.print(history.toString());
+            } else if (own != ReplCommands.CLEAR) {
+                if (own == ReplCommands.HELP) {
+                    console.print(words.size() == 1 ? ReplCommands.help() : "");
+                    words.set(0, "help");
+                }
+                var command = new Item(item.get().line(), words);
+                check(command);
+                run(command, InputStream.nullInputStream());
+            }
+        }
+    }
+
     private Optional<Item> next(BufferedReader reader) throws IOException {
         var text = new StringBuilder();
         int first = line + 1;

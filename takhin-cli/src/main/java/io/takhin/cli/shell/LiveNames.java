@@ -1,37 +1,48 @@
 package io.takhin.cli.shell;
 
+import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Completes;
+import io.takhin.cli.command.Globals;
 import io.takhin.cli.complete.Suggestions;
 import io.takhin.cli.user.Context;
 import io.takhin.cli.user.ContextFile;
 import io.takhin.cli.user.NameCache;
-import io.takhin.cli.user.Target;
+import io.takhin.common.admin.AdminMethod;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.ClusterInfo;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.common.admin.security.UserList;
+import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Names for completion in the REPL: names seen in replies, contexts and files. Lookup errors give no names.
+ * Names for completion in the REPL: those of the cluster, contexts and files. If the cluster does not answer in time,
+ * the names from earlier replies are offered.
  *
- * @param target the cluster that commands use by default
+ * @param globals select the cluster that commands use by default
  */
-record LiveNames(Supplier<Target> target) implements Suggestions.Names {
+record LiveNames(Supplier<Globals> globals, Clients clients) implements Suggestions.Names {
 
     private static final int FILES_MAX = 1000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @Override
     public List<String> of(Completes.Kind kind, String prefix) {
         var all = switch (kind) {
-            case TOPIC -> seen(NameCache.Kind.TOPICS);
-            case GROUP -> seen(NameCache.Kind.GROUPS);
-            case USER -> seen(NameCache.Kind.USERS);
-            case SERVER -> seen(NameCache.Kind.SERVERS);
+            case TOPIC -> current(NameCache.Kind.TOPICS, AdminMethods.TOPIC_LIST, new TopicList.Request(false));
+            case GROUP -> current(NameCache.Kind.GROUPS, AdminMethods.GROUP_LIST, new ConsumerGroupList.Request());
+            case USER -> current(NameCache.Kind.USERS, SecurityMethods.USER_LIST, new UserList.Request());
+            case SERVER -> current(NameCache.Kind.SERVERS, AdminMethods.CLUSTER_INFO, new ClusterInfo.Request());
             case CONTEXT -> contexts();
             case FILE -> files(prefix, false);
             case DIRECTORY -> files(prefix, true);
@@ -45,9 +56,21 @@ record LiveNames(Supplier<Target> target) implements Suggestions.Names {
         return all.stream().filter(name -> name.startsWith(prefix)).toList();
     }
 
+    /** The client records the names of the reply in the cache. */
+    private <Q extends Record> List<String> current(NameCache.Kind kind, AdminMethod<Q, ?> method, Q request) {
+        try (var client = clients.open(globals.get())) {
+            var _ = client.call(method, request, TIMEOUT);
+        } catch (TakhinException _) {
+            // The command itself will report the problem.
+        }
+        return seen(kind);
+    }
+
     private List<String> seen(NameCache.Kind kind) {
         try {
-            return NameCache.of(target.get()).map(names -> names.read(kind)).orElse(List.of());
+            return NameCache.of(globals.get().target())
+                    .map(names -> names.read(kind))
+                    .orElse(List.of());
         } catch (TakhinException e) {
             return List.of(); // the command itself reports problems with the contexts
         }
@@ -55,7 +78,7 @@ record LiveNames(Supplier<Target> target) implements Suggestions.Names {
 
     private List<String> contexts() {
         try {
-            return ContextFile.of(target.get().directories()).read().all().stream()
+            return ContextFile.of(globals.get().target().directories()).read().all().stream()
                     .map(Context::name)
                     .toList();
         } catch (TakhinException e) {

@@ -1,5 +1,6 @@
 package io.takhin.cli.shell;
 
+import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Globals;
@@ -49,7 +50,13 @@ final class Repl {
     private volatile boolean running;
     private ExitCode last = ExitCode.OK;
 
-    Repl(Session session, Console console, Terminal terminal, ClusterStatus status, Supplier<Globals> globals) {
+    Repl(
+            Session session,
+            Console console,
+            Terminal terminal,
+            ClusterStatus status,
+            Supplier<Globals> globals,
+            Clients clients) {
         this.session = session;
         this.console = console;
         this.terminal = terminal;
@@ -57,8 +64,7 @@ final class Repl {
         var style = Style.of(globals.get().color(), session.env(), true);
         this.prompt = new PromptText(globals, style);
         this.shell = new ShellProcess(session.env());
-        var suggestions = new Suggestions(
-                session.lines().catalogue(), new LiveNames(() -> globals.get().target()));
+        var suggestions = new Suggestions(session.lines().catalogue(), new LiveNames(globals, clients));
         this.reader = reader(suggestions, style, globals);
     }
 

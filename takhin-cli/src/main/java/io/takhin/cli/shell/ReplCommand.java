@@ -39,7 +39,8 @@ public record ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lin
                 .details("Ctrl-C cancels the running command or discards the line. Ctrl-D leaves with the exit code"
                         + " of the last command. Long output goes through PAGER (default: less).")
                 .details("Lines that start with a space or seem to contain a secret are not saved in the history."
-                        + " If standard input is not a terminal, the command works like \"takhin batch -\".")
+                        + " If standard input is not a terminal, the command works like \"takhin batch -\", and also"
+                        + " knows help, history and exit.")
                 .details("Options given here are the defaults of every line.")
                 .example("takhin repl", "use the current context")
                 .example("takhin repl --context dev", "use another context")
@@ -51,7 +52,7 @@ public record ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lin
         var console = invocation.console();
         var env = GlobalOptions.inherited(invocation.globals(), console.env());
         if (!console.attached().in() || !console.attached().out()) {
-            new Batch(new Session(lines.apply(SystemTerminal::forView), env), console).runStream(console.in());
+            new Batch(new Session(lines.apply(SystemTerminal::forView), env), console).runPipedRepl(console.in());
             return;
         }
         releaseSignals.run();
@@ -60,7 +61,7 @@ public record ReplCommand(Clients clients, Function<Supplier<TerminalLease>, Lin
         try (var terminal = SystemTerminal.forTyping();
                 var status = new ClusterStatus(clients, globals)) {
             var session = new Session(lines.apply(() -> new TerminalLease(terminal, false)), env);
-            last = new Repl(session, console, terminal, status, globals).run();
+            last = new Repl(session, console, terminal, status, globals, clients).run();
         }
         if (last != ExitCode.OK) {
             throw new EndedException(last);

@@ -46,7 +46,8 @@ public record ContextFile(Path path) {
     }
 
     /**
-     * Reads the file; a missing file has no contexts.
+     * Reads the file; a missing file has no contexts. The current context need not exist, so that commands can repair
+     * that.
      *
      * @throws TakhinException with USAGE, naming the line, if the file is invalid or unreadable
      */
@@ -63,11 +64,7 @@ public record ContextFile(Path path) {
         var all = new ArrayList<Context>();
         entries(entries.get("contexts")).forEach((name, node) -> all.add(context(name, node)));
         var current = entries.get("current");
-        var contexts = new Contexts(current == null ? null : text(current), all);
-        if (current != null && contexts.find(text(current)).isEmpty()) {
-            throw invalid(current, "the current context \"" + text(current) + "\" is not defined");
-        }
-        return contexts;
+        return new Contexts(current == null || text(current).isEmpty() ? null : text(current), all);
     }
 
     private Context context(String name, Node node) {
@@ -122,7 +119,8 @@ public record ContextFile(Path path) {
 
     private static TakhinException invalid(String message) {
         return TakhinException.of(ErrorCode.USAGE, message)
-                .withHint("correct the file, or remove it and add the contexts again");
+                .withHint(
+                        "correct the file, remove it and add the contexts again, or name the cluster with --bootstrap");
     }
 
     /**

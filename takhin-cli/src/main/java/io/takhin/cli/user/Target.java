@@ -1,14 +1,13 @@
 package io.takhin.cli.user;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the cluster that a command uses. Contexts are read on first use. If their file is damaged, a command that
- * names no context uses the default address; see {@link #damage}. Used by one thread.
+ * Selects the cluster that a command uses. Contexts are read on first use. If their file is damaged, only a command
+ * that is given addresses has a cluster. Used by one thread.
  */
 public final class Target {
 
@@ -50,7 +49,6 @@ public final class Target {
     private final Settings settings;
     private final UserDirectories directories;
     private @Nullable Resolved resolved;
-    private @Nullable AdminError damage;
 
     /** Combines flags and variables with the contexts in these directories. */
     public Target(Settings settings, UserDirectories directories) {
@@ -82,32 +80,17 @@ public final class Target {
         return known;
     }
 
-    /** Name of the cluster for files: the context, else the configured addresses. */
-    public String clusterName() {
-        var context = resolve().context();
-        if (context != null) {
-            return context.name();
-        }
-        var named = settings.bootstrapFlag() != null ? settings.bootstrapFlag() : settings.bootstrapVariable();
-        return named == null ? settings.bootstrapDefault() : named;
-    }
-
     /** The name required to confirm changes, if the context is protected. */
     public Optional<String> protectedName() {
         var context = resolve().context();
         return context != null && context.isProtected() ? Optional.of(context.name()) : Optional.empty();
     }
 
-    /** Why the contexts can't be read, if the cluster was selected without them for that reason. */
-    public Optional<AdminError> damage() {
-        return Optional.ofNullable(damage);
-    }
-
     /** A single address of the same cluster, under the same context. */
     public Target at(String address) {
         var whole = resolve();
         var part = new Target(settings, directories);
-        part.damage = damage;
+
         part.resolved = new Resolved(address, whole.bootstrapOrigin(), whole.context(), whole.contextOrigin());
         return part;
     }
@@ -126,10 +109,10 @@ public final class Target {
         if (settings.contextVariable() != null) {
             return of(named(contexts(), settings.contextVariable()), "TAKHIN_CONTEXT");
         }
-        var contexts = undamaged();
+        var contexts = contexts();
         return contexts.current() == null
                 ? new Resolved(settings.bootstrapDefault(), "default", null, "")
-                : of(named(contexts, contexts.current()), "takhin context use");
+                : of(current(contexts, contexts.current()), "takhin context use");
     }
 
     private static Resolved of(Context context, String origin) {
@@ -142,13 +125,12 @@ public final class Target {
                 : ContextFile.of(directories).read();
     }
 
-    private Contexts undamaged() {
-        try {
-            return contexts();
-        } catch (TakhinException e) {
-            damage = e.error();
-            return Contexts.NONE;
-        }
+    private static Context current(Contexts contexts, String name) {
+        return contexts.find(name)
+                .orElseThrow(
+                        () -> TakhinException.of(ErrorCode.USAGE, "the current context \"" + name + "\" does not exist")
+                                .withHint("choose another with: takhin context use NAME; or name the cluster with"
+                                        + " --bootstrap"));
     }
 
     private static Context named(Contexts contexts, String name) {

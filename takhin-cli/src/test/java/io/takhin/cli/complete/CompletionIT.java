@@ -102,8 +102,7 @@ class CompletionIT {
                 "takhin group describe te|team:audit team:billing",
                 "takhin nonsense |''",
             })
-    void offersWhatFitsInBashWithoutStartingAnything(String line, String expected)
-            throws IOException, InterruptedException {
+    void offersWhatFitsInBashFromTheCache(String line, String expected) throws IOException, InterruptedException {
         // Given
         var bash = new Tool("bash", "--norc", "-c", ASK_BASH, "bash", SCRIPTS.toString(), line).home(home);
 
@@ -137,6 +136,25 @@ class CompletionIT {
     }
 
     @Test
+    void listsTheNamesAtTheFirstTabOnly() throws IOException, InterruptedException {
+        // Given: a program that records a name, as the real one does
+        Files.createDirectories(home.resolve(".cache/takhin/names/at-new:1"));
+        var script = """
+            takhin() { echo "$*" >>~/calls; echo fresh >~/.cache/takhin/names/at-new:1/topics; }
+            """ + ASK_BASH + "_takhin takhin \"$word\"";
+        var line = "takhin --bootstrap new:1 topic describe f";
+
+        // When
+        var result = new Tool("bash", "--norc", "-c", script, "bash", SCRIPTS.toString(), line)
+                .home(home)
+                .run("");
+
+        // Then
+        assertEquals("fresh\n", result.out());
+        assertEquals("topic list --bootstrap new:1 --timeout 1s\n", Files.readString(home.resolve("calls")));
+    }
+
+    @Test
     void saysNothingWhereThereAreNoNames() throws IOException, InterruptedException {
         // Given
         var nowhere = home.resolve("nowhere");
@@ -152,7 +170,7 @@ class CompletionIT {
     }
 
     @Test
-    void startsNoProcessToCompleteInBash() throws IOException {
+    void usesNoSubshellInBash() throws IOException {
         var script = Files.readString(SCRIPTS.resolve("takhin.bash"));
         var code = script.lines().filter(line -> !line.startsWith("#")).toList();
         for (var line : code) {

@@ -81,7 +81,7 @@ class ConsumerGroupCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start", "end", "17", "-5", "@1769860800000"})
+    @ValueSource(strings = {"start", "end", "17", "@1769860800000"})
     void asksForThePlaceAsItIsWritten(String place) {
         // Given
         var client = ConsumerGroupReplies.groups();
@@ -92,7 +92,48 @@ class ConsumerGroupCommandsTest {
         // Then
         assertEquals(
                 List.of(new ConsumerGroupSeek.Request(
-                        "billing", List.of("orders"), List.of(3), OffsetSpec.parse(place), true)),
+                        "billing", List.of("orders"), List.of(3), OffsetSpec.parse(place), null, true)),
+                client.requests());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--to +1",
+                "--to -1",
+                "--to @+1",
+                "--to end+1",
+                "--to 1 --shift-by 1",
+                "--shift-by x",
+                "-t orders"
+            })
+    void refusesAnAmbiguousSeek(String options) {
+        // Given
+        var client = ConsumerGroupReplies.groups();
+
+        // When
+        var code = new CliRun(client).run(("group seek billing " + options).split(" "));
+
+        // Then
+        assertEquals(ExitCode.USAGE, code);
+        assertEquals(List.of(), client.requests());
+    }
+
+    @Test
+    void requestsAShiftOrAnOffsetBeforeTheEnd() {
+        // Given
+        var client = ConsumerGroupReplies.groups();
+
+        // When
+        new CliRun(client).run("group", "seek", "billing", "--shift-by", "-3");
+        new CliRun(client).run("group", "seek", "billing", "--to", "end-5");
+
+        // Then
+        assertEquals(
+                List.of(
+                        new ConsumerGroupSeek.Request("billing", List.of(), List.of(), OffsetSpec.START, -3L, false),
+                        new ConsumerGroupSeek.Request(
+                                "billing", List.of(), List.of(), OffsetSpec.parse("-5"), null, false)),
                 client.requests());
     }
 

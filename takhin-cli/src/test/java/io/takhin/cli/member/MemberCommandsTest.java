@@ -363,4 +363,23 @@ class MemberCommandsTest {
         assertEquals(ExitCode.USAGE, code);
         assertEquals("takhin: " + problem + "\n", cli.err());
     }
+
+    @Test
+    void ignoresAnUnknownNodeOnlyOnRequest() {
+        // Given
+        var client = new FakeAdminClient().answering(AdminMethods.MEMBERS_REMOVE, _ -> added(false));
+
+        // When
+        new CliRun(client).run("remove-server", "99", "--yes");
+        new CliRun(client).run("remove-server", "99", "--yes", "--if-exists");
+
+        // Then
+        assertEquals(
+                List.of(
+                        new MembersRemove.Request("99", false, false, false),
+                        new MembersRemove.Request("99", false, true, false)),
+                client.requests().stream()
+                        .filter(MembersRemove.Request.class::isInstance)
+                        .toList());
+    }
 }

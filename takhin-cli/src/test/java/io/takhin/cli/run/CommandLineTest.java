@@ -195,9 +195,8 @@ class CommandLineTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"current: prod\ncontexts:\n  prod:\n    boot", "\0\0\0", "\u00ff"})
-    void readsWithDamagedContextsButChangesNoClusterThatNobodyNamed(String text, @TempDir Path home)
-            throws IOException {
+    @ValueSource(strings = {"current: prod\ncontexts:\n  prod:\n    boot", "current: gone\n", "\0\0\0", "\u00ff"})
+    void usesNoClusterWithDamagedContextsUnlessOneIsNamed(String text, @TempDir Path home) throws IOException {
         // Given
         var file = home.resolve(".config/takhin/contexts.yaml");
         Files.createDirectories(file.getParent());
@@ -214,10 +213,9 @@ class CommandLineTest {
                 named.run("topic", "create", "orders", "--bootstrap", "127.0.0.1:7070"));
 
         // Then
-        assertEquals(List.of(ExitCode.OK, ExitCode.USAGE, ExitCode.OK), codes);
-        assertEquals("orders\npayments\n", reads.out());
-        assertTrue(reads.err().startsWith("takhin: the contexts are ignored: "), reads.err());
-        assertTrue(reads.err().contains(file.toString()), reads.err());
+        assertEquals(List.of(ExitCode.USAGE, ExitCode.USAGE, ExitCode.OK), codes);
+        assertEquals(List.of(), client.requests());
+        assertEquals(changes.err(), reads.err());
         assertTrue(changes.err().endsWith("or name the cluster with --bootstrap\n"), changes.err());
         assertEquals(1, changes.err().lines().count());
         assertEquals("", named.err());
@@ -357,5 +355,20 @@ class CommandLineTest {
                 Golden.assertSame("schema/" + entry.name().replace(' ', '-') + ".json", cli.out());
             }
         }
+    }
+
+    @Test
+    void repairsACurrentContextThatDoesNotExist(@TempDir Path home) throws IOException {
+        // Given
+        var file = Files.createDirectories(home.resolve(".config/takhin")).resolve("contexts.yaml");
+        Files.writeString(file, "current: gone\ncontexts:\n  prod:\n    bootstrap: db1:7070\n");
+        var cli = new CliRun(Replies.topics()).env("HOME", home.toString());
+
+        // When
+        var codes = List.of(cli.run("context", "list"), cli.run("context", "use", "prod"), cli.run("topic", "list"));
+
+        // Then
+        assertEquals(List.of(ExitCode.OK, ExitCode.OK, ExitCode.OK), codes, cli.err());
+        assertEquals(List.of(List.of("db1:7070")), cli.opened());
     }
 }

@@ -7,6 +7,9 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.FakeCluster;
+import io.takhin.cli.user.LoginFiles;
+import io.takhin.cli.user.SavedLogin;
+import io.takhin.cli.user.UserDirectories;
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.AnonymousClientList;
@@ -25,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,8 +156,10 @@ class SecurityCommandsTest {
     void keepsTheEarlierLoginWhenALoginFails() throws IOException {
         // Given
         var address = "127.0.0.1:1";
-        var login = Files.createDirectories(directory.resolve("takhin/logins")).resolve("127.0.0.1_1");
-        Files.writeString(login, "takhin_1.token\n");
+        var files = new LoginFiles(new UserDirectories(Map.of("XDG_CONFIG_HOME", directory.toString())));
+        var login = new LoginFiles.Entry(
+                LoginFiles.VERSION, "c", List.of(address), "bob", "1", new SavedLogin("takhin_1.token", ""));
+        files.write(login);
         var password = Files.writeString(directory.resolve("password"), "secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
         var authority = Files.writeString(directory.resolve("ca.pem"), "");
@@ -175,7 +181,7 @@ class SecurityCommandsTest {
         // Then
         assertEquals(ExitCode.UNREACHABLE, code, cli.err());
         assertTrue(cli.err().contains(address), cli.err());
-        assertEquals("takhin_1.token\n", Files.readString(login));
+        assertEquals(List.of(login), files.read());
     }
 
     @Test

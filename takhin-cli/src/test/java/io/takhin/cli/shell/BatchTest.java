@@ -133,4 +133,20 @@ class BatchTest {
     private String file(String text) throws IOException {
         return Files.writeString(directory.resolve("commands.txt"), text).toString();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exit", "quit", "exit;"})
+    void runsTheCommandsOfTheReplFromAPipe(String exit) {
+        // Given
+        var cli = new CliRun(Replies.topics())
+                .in("help\n? topic\nclear\ntopic list -o name\nhistory\n" + exit + "\nnonsense\n");
+
+        // When
+        var code = cli.run("repl");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+        assertTrue(cli.out().startsWith("In this shell"), cli.out());
+        assertTrue(cli.out().contains("orders\npayments\n    1  help\n"), cli.out());
+    }
 }

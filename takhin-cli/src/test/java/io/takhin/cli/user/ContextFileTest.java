@@ -114,7 +114,6 @@ class ContextFileTest {
                 "contexts:\\n   a:|2: context \"a\" has no bootstrap",
                 "'  a:'|1: unknown key \"a\": expected current or contexts",
                 "contexts:\\n    bootstrap: x:1|2: expected a mapping of keys to values",
-                "current: a|1: the current context \"a\" is not defined",
             })
     void namesTheLineThatIsWrong(String text, String problem) throws IOException {
         // Given

@@ -4,6 +4,7 @@ import static io.takhin.common.admin.AdminMethod.Kind.CHANGE;
 import static io.takhin.common.admin.AdminMethod.Kind.READ;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
+import io.takhin.common.admin.cluster.ClusterId;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
@@ -167,6 +168,13 @@ public final class AdminMethods {
                     CHANGE,
                     "Deletes consumer groups without members and their offsets.");
 
+    public static final AdminMethod<ClusterId.Request, ClusterId> CLUSTER_ID = new AdminMethod<>(
+            "cluster.id",
+            ClusterId.Request.class,
+            ClusterId.class,
+            READ,
+            "Returns the cluster's id without a login, so that a client can choose which of its logins to send.");
+
     public static final AdminMethod<ClusterInfo.Request, ClusterInfo> CLUSTER_INFO = new AdminMethod<>(
             "cluster.info",
             ClusterInfo.Request.class,
@@ -304,6 +312,7 @@ public final class AdminMethods {
     public static List<AdminMethod<?, ?>> all() {
         var all = new ArrayList<AdminMethod<?, ?>>(List.of(
                 CLUSTER_INFO,
+                CLUSTER_ID,
                 HEALTH,
                 HEALTH_ACKNOWLEDGE,
                 METRICS,

@@ -50,9 +50,9 @@ public record OffsetSpec(Kind kind, long value) implements TextForm {
                 return new OffsetSpec(Kind.TIME, time(text.substring(1)));
             }
             if (text.startsWith("-")) {
-                return new OffsetSpec(Kind.BEFORE_END, Long.parseUnsignedLong(text.substring(1)));
+                return new OffsetSpec(Kind.BEFORE_END, number(text.substring(1)));
             }
-            return new OffsetSpec(Kind.OFFSET, Long.parseUnsignedLong(text));
+            return new OffsetSpec(Kind.OFFSET, number(text));
         } catch (NumberFormatException | DateTimeParseException e) {
             throw new IllegalArgumentException(
                     "invalid offset \"" + text
@@ -63,7 +63,15 @@ public record OffsetSpec(Kind kind, long value) implements TextForm {
     }
 
     private static long time(String text) {
-        return text.indexOf('-') > 0 ? Instant.parse(text).toEpochMilli() : Long.parseUnsignedLong(text);
+        return text.indexOf('-') > 0 ? Instant.parse(text).toEpochMilli() : number(text);
+    }
+
+    /** Digits only. Java also accepts a sign, with which a user means a relative position. */
+    private static long number(String text) {
+        if (text.startsWith("+") || text.startsWith("-")) {
+            throw new NumberFormatException("unexpected sign: " + text);
+        }
+        return Long.parseLong(text);
     }
 
     @Override

@@ -9,6 +9,7 @@ import static io.takhin.common.security.Acl.Operation.READ;
 
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.ClusterId;
 import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserPut;
@@ -57,6 +58,10 @@ final class Routes {
         var rules = ports.rules();
         var quotas = security.quotas();
         add(AdminMethods.CLUSTER_INFO, (permits, _) -> permits.requireUser(), (request, call) -> cluster.info());
+        add(
+                AdminMethods.CLUSTER_ID,
+                (_, _) -> {},
+                (_, _) -> new ClusterId(ports.state().cluster().clusterId()));
         var visible = new VisibleParts(ports.state());
         add(
                 AdminMethods.HEALTH,
@@ -203,7 +208,13 @@ final class Routes {
                 whenReady(backend -> new TokenHandlers(backend, security)::list));
         add(
                 SecurityMethods.TOKEN_REVOKE,
-                cluster(ALTER),
+                (permits, request) -> {
+                    // Users revoke their own tokens when they log out.
+                    var token = ports.state().metadata().security().tokens().get(request.id());
+                    if (token == null || !permits.is(token.user())) {
+                        permits.requireCluster(ALTER);
+                    }
+                },
                 whenOpen(backend -> new TokenHandlers(backend, security)::revoke));
         add(SecurityMethods.ACL_LIST, cluster(DESCRIBE), whenReady(backend -> new AclHandlers(backend)::list));
         add(SecurityMethods.ACL_ALTER, cluster(ALTER), whenOpen(backend -> new AclHandlers(backend)::alter));

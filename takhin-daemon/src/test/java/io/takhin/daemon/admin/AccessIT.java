@@ -61,6 +61,7 @@ class AccessIT {
      */
     private static final Set<String> OPEN = Set.of(
             "cluster.info",
+            "cluster.id",
             "health",
             "topic.list",
             "group.list",
@@ -157,8 +158,9 @@ class AccessIT {
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
 
-                // Then: those two check the request itself, when the node is ready
-                if (!method.equals(SecurityMethods.LOGIN) && !method.equals(SecurityMethods.JOIN)) {
+                // Then: the first two check the request itself when the node is ready, and the id is public
+                if (!List.of(SecurityMethods.LOGIN, SecurityMethods.JOIN, AdminMethods.CLUSTER_ID)
+                        .contains(method)) {
                     assertEquals(ErrorCode.NO_LEADER.httpStatus(), answer.statusCode(), method.name() + answer.body());
                 }
             }

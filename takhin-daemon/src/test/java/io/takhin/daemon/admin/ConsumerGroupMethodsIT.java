@@ -1,6 +1,7 @@
 package io.takhin.daemon.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
@@ -9,6 +10,7 @@ import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.group.ConsumerGroupSeek;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.Member;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +52,7 @@ class ConsumerGroupMethodsIT {
     }
 
     private ConsumerGroupSeek.Reply seek(String to, List<Integer> partitions, boolean dryRun) {
-        var request = new ConsumerGroupSeek.Request("g", List.of(), partitions, OffsetSpec.parse(to), dryRun);
+        var request = new ConsumerGroupSeek.Request("g", List.of(), partitions, OffsetSpec.parse(to), null, dryRun);
         return setup.client.call(AdminMethods.GROUP_SEEK, request, AdminSetup.TIMEOUT);
     }
 
@@ -101,6 +104,44 @@ class ConsumerGroupMethodsIT {
         assertEquals(Map.of(FIRST, 7L, SECOND, 0L), setup.groups.committed("g"));
     }
 
+    private long shift(long by, List<String> topics, List<Integer> partitions) {
+        var request = new ConsumerGroupSeek.Request("g", topics, partitions, OffsetSpec.START, by, false);
+        return setup.client
+                .call(AdminMethods.GROUP_SEEK, request, AdminSetup.TIMEOUT)
+                .partitions()
+                .getFirst()
+                .after();
+    }
+
+    @Test
+    void shiftsAnOffsetWithinTheExistingRecords() {
+        // Given
+        setup.groups.add("g", List.of(), Map.of(FIRST, 4L));
+
+        // When
+        var offsets = LongStream.of(1, -2, Long.MAX_VALUE, Long.MIN_VALUE)
+                .mapToObj(by -> shift(by, List.of(), List.of()))
+                .toList();
+
+        // Then
+        assertEquals(List.of(5L, 3L, 10L, 0L), offsets);
+    }
+
+    @Test
+    void refusesAShiftOfUnnamedOrUncommittedPartitions() {
+        // Given
+        setup.groups.add("g", List.of(), Map.of(FIRST, 4L));
+
+        // When
+        var unnamed = assertThrows(TakhinException.class, () -> shift(1, List.of("t"), List.of()));
+        var uncommitted = assertThrows(TakhinException.class, () -> shift(1, List.of("t"), List.of(0, 1)));
+
+        // Then
+        assertEquals(ErrorCode.USAGE, unnamed.error().code());
+        assertEquals(ErrorCode.REFUSED, uncommitted.error().code());
+        assertEquals(Map.of(FIRST, 4L), setup.groups.committed("g"));
+    }
+
     @Test
     void limitsOffsetsToExistingRecords() {
         // Given
@@ -150,8 +191,8 @@ class ConsumerGroupMethodsIT {
     @Test
     void createsAGroupAtOffsetsOfNamedTopics() {
         // Given
-        var dry = new ConsumerGroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), true);
-        var real = new ConsumerGroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), false);
+        var dry = new ConsumerGroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), null, true);
+        var real = new ConsumerGroupSeek.Request("new", List.of("t"), List.of(), OffsetSpec.parse("end"), null, false);
 
         // When
         var planned = setup.client.call(AdminMethods.GROUP_SEEK, dry, AdminSetup.TIMEOUT);

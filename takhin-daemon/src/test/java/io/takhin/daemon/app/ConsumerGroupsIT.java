@@ -129,10 +129,11 @@ class ConsumerGroupsIT {
     @ValueSource(strings = {"classic", "consumer"})
     void isListedDescribedMeasuredMovedAndDeleted(String protocol) throws IOException, InterruptedException {
         // Given
-        var seek = new ConsumerGroupSeek.Request("billing", List.of(), List.of(), OffsetSpec.parse("-1"), false);
+        var seek = new ConsumerGroupSeek.Request("billing", List.of(), List.of(), OffsetSpec.parse("-1"), null, false);
         var created = call(
                 AdminMethods.GROUP_SEEK,
-                new ConsumerGroupSeek.Request("late", List.of("orders"), List.of(), OffsetSpec.parse("-2"), false));
+                new ConsumerGroupSeek.Request(
+                        "late", List.of("orders"), List.of(), OffsetSpec.parse("-2"), null, false));
         var lateLag = call(AdminMethods.GROUP_LAG, new ConsumerGroupLag.Request("late", List.of()));
         call(AdminMethods.GROUP_DELETE, new ConsumerGroupDelete.Request(List.of("late"), false, false));
         ConsumerGroupDescription described;

@@ -147,7 +147,7 @@ class HostileUsersIT {
                     new TopicCreate.Request(topic, 3, 3, Map.of(), false, false, false));
         }
         var start = new ConsumerGroupSeek.Request(
-                Attackers.GREEDY, List.of(Attackers.BULK), List.of(), OffsetSpec.parse("start"), false);
+                Attackers.GREEDY, List.of(Attackers.BULK), List.of(), OffsetSpec.parse("start"), null, false);
         call(operator, AdminMethods.GROUP_SEEK, start);
         for (var user : List.of("shop", Attackers.NOTHING, Attackers.WRITER, Attackers.GREEDY)) {
             call(

@@ -1,5 +1,6 @@
 package io.takhin.cli.record.consume;
 
+import io.takhin.cli.client.Logins;
 import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
@@ -11,10 +12,10 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.format.Format;
+import io.takhin.cli.record.group.AdvertisedAddresses;
 import io.takhin.cli.record.group.ConsumerGroupConsumption;
 import io.takhin.cli.record.group.ConsumerGroupRequest;
 import io.takhin.cli.record.group.KafkaLogin;
-import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.NodeInfo;
@@ -229,32 +230,30 @@ public record ConsumeCommand(Clients clients) implements Command {
                     ErrorCode.USAGE,
                     "--group can be combined with --from start|end and --to end, not with --partition" + " and --tail");
         }
-        List<String> kafka;
-        String protocol;
+        ClusterInfo cluster;
         try (var client = clients.open(invocation.globals())) {
             var timeout = invocation.globals().timeoutOrDefault();
-            var cluster = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), timeout);
-            protocol = Objects.requireNonNullElse(cluster.kafkaProtocol(), "plaintext");
-            kafka = cluster.nodes().stream()
-                    .map(NodeInfo::kafka)
-                    .filter(address -> !address.isEmpty())
-                    .toList();
+            cluster = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), timeout);
             if (!request.waitTopic()) {
                 for (var topic : request.topics()) {
                     client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), timeout);
                 }
             }
         }
+        var protocol = Objects.requireNonNullElse(cluster.kafkaProtocol(), "plaintext");
+        var advertised = cluster.nodes().stream()
+                .map(NodeInfo::kafka)
+                .filter(address -> !address.isEmpty())
+                .toList();
+        var security = KafkaLogin.configs(protocol, advertised, Logins.of(invocation.globals()));
         ConsumerGroupConsumption.run(
                 invocation,
                 new ConsumerGroupRequest(
                         invocation.get(GROUP).orElseThrow(),
                         request.topics(),
-                        kafka,
-                        KafkaLogin.configs(
-                                protocol,
-                                kafka,
-                                SavedLogin.of(invocation.globals().target())),
+                        cluster.clusterId(),
+                        AdvertisedAddresses.reachable(invocation, cluster),
+                        security,
                         request.from().equals(OffsetSpec.END),
                         request.readCommitted(),
                         toEnd,

@@ -16,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -76,6 +79,7 @@ public final class ConsumerGroupConsumption {
         try (var consumer =
                 new KafkaConsumer<>(configs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             try {
+                requireCluster(request);
                 consumption.consume(consumer);
             } finally {
                 Thread.interrupted(); // leaving the group needs the network
@@ -86,6 +90,26 @@ public final class ConsumerGroupConsumption {
             throw new InterruptedException();
         } catch (KafkaException e) {
             throw translated(e, request);
+        }
+    }
+
+    /** Behind a mapped port, an advertised address may lead to another cluster, which must not get the commits. */
+    private static void requireCluster(ConsumerGroupRequest request) throws InterruptedException {
+        var configs = new HashMap<>(request.security());
+        configs.put("bootstrap.servers", request.kafka());
+        configs.put("client.id", "takhin");
+        var options = new DescribeClusterOptions().timeoutMs((int) CALL_TIMEOUT.toMillis());
+        try (var admin = Admin.create(configs)) {
+            if (!request.clusterId()
+                    .equals(admin.describeCluster(options).clusterId().get())) {
+                throw TakhinException.of(
+                                ErrorCode.CONFLICT,
+                                "another cluster answers at the advertised address "
+                                        + String.join(",", request.kafka()))
+                        .withHint(AdvertisedAddresses.HINT);
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e);
         }
     }
 
@@ -269,6 +293,9 @@ public final class ConsumerGroupConsumption {
                 .withHint(
                         code == ErrorCode.UNAUTHENTICATED
                                 ? "log in again with: takhin login USER"
-                                : "see: takhin group describe " + request.group());
+                                : code == ErrorCode.DEADLINE
+                                        ? "check that the advertised addresses lead to the nodes, and see: takhin"
+                                                + " health"
+                                        : "see: takhin group describe " + request.group());
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 /**
  * What a member of a consumer group reads, and when it stops.
  *
+ * @param clusterId the cluster that the addresses must lead to
  * @param kafka addresses of Kafka listeners, HOST:PORT
  * @param security configs of Kafka's client for TLS and the login
  * @param fromEnd whether a group without committed offsets starts at the end
@@ -21,6 +22,7 @@ import java.util.Optional;
 public record ConsumerGroupRequest(
         String group,
         List<String> topics,
+        String clusterId,
         List<String> kafka,
         Map<String, Object> security,
         boolean fromEnd,

@@ -20,8 +20,13 @@ public final class ConsumerGroupSeek {
 
             @Doc("Only these partitions; empty for all.") List<Integer> partitions,
 
-            @Doc("The offset: start, end, N, -N or @TIME, limited to the existing records.")
+            @Doc("The offset: start, end, N, -N or @TIME, limited to the existing records. Ignored with shiftBy.")
             OffsetSpec to,
+
+            @Doc("Instead of to: the number of offsets to move each committed offset by, backwards if negative. A shift"
+                    + " forward needs a single partition, or one topic and a list of partitions.")
+            @Nullable
+            Long shiftBy,
 
             @Doc("Whether to check the request without changing anything.")
             boolean dryRun) {}

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -71,7 +72,9 @@ public final class ConsumerGroupSeekHandler
         }
         requireAny(request, present);
         var ranges = offsets.ranges(ids, Isolation.READ_UNCOMMITTED, call);
-        var resolved = offsets.resolve(ids, ranges, request.to(), call);
+        var resolved = request.shiftBy() != null
+                ? shifted(request, present, committed, ranges)
+                : offsets.resolve(ids, ranges, request.to(), call);
         var moved = new ArrayList<ConsumerGroupSeek.Moved>();
         var changes = new ArrayList<Committed>();
         for (int i = 0; i < present.size(); i++) {
@@ -88,6 +91,38 @@ public final class ConsumerGroupSeekHandler
         }
         var change = group.isEmpty() ? Change.CREATED : changes.isEmpty() ? Change.UNCHANGED : Change.CHANGED;
         return new ConsumerGroupSeek.Reply(change, request.dryRun(), request.name(), moved);
+    }
+
+    /** The committed offsets after the request's shift. Refuses a shift whose meaning is in doubt. */
+    private static List<Long> shifted(
+            ConsumerGroupSeek.Request request,
+            List<NamedPartition> targets,
+            Map<NamedPartition, Long> committed,
+            List<Offsets.Range> ranges) {
+        long shift = Objects.requireNonNull(request.shiftBy());
+        boolean named = request.topics().size() == 1 && !request.partitions().isEmpty();
+        if (shift > 0 && targets.size() > 1 && !named) {
+            throw TakhinException.of(
+                            ErrorCode.USAGE,
+                            "a shift forward would skip records in each of " + targets.size() + " partitions")
+                    .withHint("name them with --topic and --partition");
+        }
+        var shifted = new ArrayList<Long>();
+        for (int i = 0; i < targets.size(); i++) {
+            var target = targets.get(i);
+            var before = committed.get(target);
+            if (before == null) {
+                throw TakhinException.of(
+                                ErrorCode.REFUSED,
+                                "group \"" + request.name() + "\" has no committed offset to shift in " + target.topic()
+                                        + "-" + target.partition())
+                        .withHint("set one with --to");
+            }
+            var range = ranges.get(i);
+            long from = range.within(before);
+            shifted.add(from + Math.clamp(shift, range.start() - from, range.end() - from));
+        }
+        return shifted;
     }
 
     private static void requireEmpty(ConsumerGroupAdmin.Description found) {

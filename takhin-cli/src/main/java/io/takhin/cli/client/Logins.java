@@ -1,0 +1,112 @@
+package io.takhin.cli.client;
+
+import io.takhin.cli.command.Globals;
+import io.takhin.cli.user.LoginFiles;
+import io.takhin.cli.user.SavedLogin;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.Endpoint;
+import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.common.admin.cluster.ClusterId;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the stored login of the cluster that a command uses, however its addresses are written. A node is asked for its
+ * cluster's id, without a token, unless the address is known and TLS verifies that it still leads to that cluster. A
+ * token is never sent unencrypted to another machine.
+ */
+public final class Logins {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private Logins() {}
+
+    /** The login that commands use: that of the environment variables, or else the stored one. */
+    public static SavedLogin of(Globals globals) {
+        return SavedLogin.of(
+                globals.target().directories().env(),
+                () -> stored(globals).map(LoginFiles.Entry::login).orElse(SavedLogin.NONE));
+    }
+
+    /** The stored login of the selected cluster; empty if there is none. */
+    public static Optional<LoginFiles.Entry> stored(Globals globals) {
+        var files = new LoginFiles(globals.target().directories());
+        var all = files.read();
+        if (all.isEmpty()) {
+            return Optional.empty();
+        }
+        var endpoints = Connections.endpoints(globals);
+        var addresses = endpoints.stream().map(Endpoint::toString).toList();
+        // On this machine, different clusters take turns at an address: a trial, or the end of a tunnel.
+        boolean local = endpoints.stream().allMatch(Logins::isOnThisMachine);
+        var usable = all.stream()
+                .filter(entry -> local || !entry.login().authority().isEmpty())
+                .toList();
+        var known = usable.stream()
+                .filter(entry -> !Collections.disjoint(entry.addresses(), addresses))
+                .findFirst();
+        if (usable.isEmpty() || (known.isPresent() && !local)) {
+            return known;
+        }
+        var id = clusterId(endpoints, usable, globals);
+        if (id.isEmpty()) {
+            return known;
+        }
+        var found =
+                usable.stream().filter(entry -> entry.clusterId().equals(id)).findFirst();
+        if (found.isPresent() && !found.equals(known)) {
+            remember(files, found.get(), addresses);
+        }
+        return found;
+    }
+
+    /** The id of the cluster at the endpoints; empty if it does not tell. */
+    private static String clusterId(List<Endpoint> endpoints, List<LoginFiles.Entry> logins, Globals globals) {
+        var authorities = Stream.concat(
+                        Stream.of(""),
+                        logins.stream().map(entry -> entry.login().authority()))
+                .distinct()
+                .toList();
+        var timeout = Collections.min(List.of(TIMEOUT, globals.timeoutOrDefault()));
+        for (var authority : authorities) {
+            try (var client = new HttpAdminClient(endpoints, Connections.login(new SavedLogin("", authority)))) {
+                return client.call(AdminMethods.CLUSTER_ID, new ClusterId.Request(), timeout)
+                        .clusterId();
+            } catch (TakhinException e) {
+                // A cluster that enforces permissions answers other machines only with TLS. The command reports the
+                // rest.
+                if (authority.isEmpty() && e.error().code() != ErrorCode.UNAUTHORIZED) {
+                    break;
+                }
+            }
+        }
+        return "";
+    }
+
+    private static void remember(LoginFiles files, LoginFiles.Entry entry, List<String> addresses) {
+        try {
+            files.write(entry.at(Stream.concat(entry.addresses().stream(), addresses.stream())
+                    .distinct()
+                    .toList()));
+        } catch (TakhinException _) {
+            // The home directory may be read-only. The next command asks again.
+        }
+    }
+
+    /** Whether a connection to an endpoint stays on this machine; false if its host is unknown. */
+    public static boolean isOnThisMachine(Endpoint endpoint) {
+        try {
+            return endpoint.isLocal()
+                    || Stream.of(InetAddress.getAllByName(endpoint.host())).allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+}

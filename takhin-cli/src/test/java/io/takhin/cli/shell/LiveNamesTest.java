@@ -1,0 +1,30 @@
+package io.takhin.cli.shell;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.takhin.cli.client.ProtectedClient;
+import io.takhin.cli.command.Clients;
+import io.takhin.cli.command.Completes;
+import io.takhin.cli.command.GlobalOptions;
+import io.takhin.cli.fake.Replies;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LiveNamesTest {
+
+    @Test
+    void offersTopicsThatNoCommandHasSeen(@TempDir Path home) {
+        // Given
+        var globals = GlobalOptions.resolve(_ -> List.of(), Map.of("HOME", home.toString()));
+        Clients clients = selected -> new ProtectedClient(Replies.topics(), selected);
+
+        // When
+        var names = new LiveNames(() -> globals, clients).of(Completes.Kind.TOPIC, "or");
+
+        // Then
+        assertEquals(List.of("orders"), names);
+    }
+}
