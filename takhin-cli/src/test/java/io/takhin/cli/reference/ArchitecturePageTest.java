@@ -78,7 +78,10 @@ class ArchitecturePageTest {
     /** Whether a class of this name has a method or a record of that name. */
     private static boolean declares(Set<Path> files, String type, String member) throws IOException {
         for (var file : files) {
-            if (file.endsWith(type + ".java") && Files.readString(file).contains(" " + member + "(")) {
+            if (file.endsWith(type + ".java")
+                    && Pattern.compile(" " + member + "[(<]")
+                            .matcher(Files.readString(file))
+                            .find()) {
                 return true;
             }
         }
