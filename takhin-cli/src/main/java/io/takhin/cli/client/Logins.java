@@ -55,7 +55,7 @@ public final class Logins {
         if (usable.isEmpty() || (known.isPresent() && !local)) {
             return known;
         }
-        var id = clusterId(endpoints, usable, globals);
+        var id = clusterId(endpoints, local ? List.of("") : authorities(usable), globals);
         if (id.isEmpty()) {
             return known;
         }
@@ -67,23 +67,25 @@ public final class Logins {
         return found;
     }
 
-    /** The id of the cluster at the endpoints; empty if it does not tell. */
-    private static String clusterId(List<Endpoint> endpoints, List<LoginFiles.Entry> logins, Globals globals) {
-        var authorities = Stream.concat(
-                        Stream.of(""),
-                        logins.stream().map(entry -> entry.login().authority()))
-                .distinct()
-                .toList();
+    private static List<String> authorities(List<LoginFiles.Entry> logins) {
+        return logins.stream().map(entry -> entry.login().authority()).distinct().toList();
+    }
+
+    /**
+     * The id of the cluster at the endpoints; empty if it does not reply.
+     *
+     * @param authorities the CAs to try in turn; an empty one stands for a plain connection
+     */
+    private static String clusterId(List<Endpoint> endpoints, List<String> authorities, Globals globals) {
         var timeout = Collections.min(List.of(TIMEOUT, globals.timeoutOrDefault()));
         for (var authority : authorities) {
             try (var client = new HttpAdminClient(endpoints, Connections.login(new SavedLogin("", authority)))) {
                 return client.call(AdminMethods.CLUSTER_ID, new ClusterId.Request(), timeout)
                         .clusterId();
             } catch (TakhinException e) {
-                // A cluster that enforces permissions answers other machines only with TLS. The command reports the
-                // rest.
-                if (authority.isEmpty() && e.error().code() != ErrorCode.UNAUTHORIZED) {
-                    break;
+                // The handshake fails with the CAs of other clusters. The command itself reports other problems.
+if (e.error().code() != ErrorCode.UNREACHABLE) {
+break;
                 }
             }
         }

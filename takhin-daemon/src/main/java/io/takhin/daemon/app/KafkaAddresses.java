@@ -31,7 +31,13 @@ final class KafkaAddresses {
 
     private static void check(String section, ListenerConfig listener) {
         if (!listener.advertised().isEmpty()) {
-            var _ = ConfigCheck.address(section + ".advertised", listener.advertised());
+            var advertised = ConfigCheck.address(section + ".advertised", listener.advertised());
+            // The node itself can connect to a wildcard address, so its client probe would not notice.
+            if (advertised.isWildcard() || advertised.port() == 0) {
+                throw TakhinException.of(
+                        ErrorCode.USAGE,
+                        section + ".advertised: " + advertised + " is not an address that clients can connect to");
+            }
         } else if (listener.listen().isWildcard()) {
             throw TakhinException.of(
                     ErrorCode.USAGE,

@@ -74,8 +74,7 @@ public record ListenerCheck(
         } catch (ConnectException | NoRouteToHostException | UnknownHostException e) {
             var text = at(address) + ": " + (e instanceof UnknownHostException ? "unknown host" : e.getMessage())
                     + correction() + ", or set probes.advertised to false if only this node can't reach it";
-            // One failed lookup says little: clients use the addresses that they have cached.
-            throw e instanceof ConnectException ? ProbeException.certain(text) : ProbeException.suspected(text, e);
+            throw ProbeException.certain(text);
         } catch (IOException e) {
             throw failure(address, e);
         }
