@@ -68,7 +68,10 @@ public final class Logins {
     }
 
     private static List<String> authorities(List<LoginFiles.Entry> logins) {
-        return logins.stream().map(entry -> entry.login().authority()).distinct().toList();
+        return logins.stream()
+                .map(entry -> entry.login().authority())
+                .distinct()
+                .toList();
     }
 
     /**
@@ -84,8 +87,8 @@ public final class Logins {
                         .clusterId();
             } catch (TakhinException e) {
                 // The handshake fails with the CAs of other clusters. The command itself reports other problems.
-if (e.error().code() != ErrorCode.UNREACHABLE) {
-break;
+                if (e.error().code() != ErrorCode.UNREACHABLE) {
+                    break;
                 }
             }
         }

@@ -85,7 +85,7 @@ class ConfigCommandsTest {
             delimiter = '|',
             value = {
                 "kafka: {advertised: host}|kafka.advertised",
-"kafka: {advertised: '0.0.0.0:9092'}|kafka.advertised",
+                "kafka: {advertised: '0.0.0.0:9092'}|kafka.advertised",
                 "kafka: {advertised: '::1:9092'}|kafka.advertised",
                 "kafka: {listen: '0.0.0.0:9092'}|kafka.advertised",
                 "kafka: {protocol: ssl, tlsKeyFile: k.pem}|kafka.tlsCertificateFile",

@@ -4,6 +4,7 @@ import static io.takhin.common.admin.security.SecurityMethods.CA_CREATE;
 import static io.takhin.common.admin.security.SecurityMethods.NODE_TLS_REQUIRE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethod;
@@ -73,9 +74,19 @@ class ClusterTlsIT {
                     () -> cluster.health(1).ready() && cluster.health(2).ready());
             cluster.await("TLS", () -> status(cluster, 1).nodeTls() == SecurityStatus.NodeTls.REQUIRED);
 
-            // When
+            // When: a node with another protocol tries to join
             var token = cluster.call(1, SecurityMethods.JOIN_TOKEN, new JoinTokenCreate.Request(3, false));
-            cluster.start(3, "--join-file", secret("join", token.token()).toString());
+            var join = secret("join", token.token()).toString();
+            cluster.set("TAKHIN_KAFKA_PROTOCOL", "plaintext");
+            cluster.start(3, "--join-file", join);
+
+            // Then
+            assertNotEquals(0, cluster.exit(3));
+            assertTrue(cluster.log(3).contains("node 3 serves Kafka clients with plaintext"), cluster.log(3));
+
+            // When: it uses the same token with the members' protocol
+            cluster.set("TAKHIN_KAFKA_PROTOCOL", "ssl");
+            cluster.start(3, "--join-file", join);
 
             // Then
             cluster.await("a third voter", () -> cluster.health(1).voters() == 3);
@@ -98,8 +109,15 @@ class ClusterTlsIT {
                     cluster.call(1, METRICS_OF_3, new NodeMetrics.Request(0)).nodeId());
             cluster.await("plain peers refused", () -> closesPlain(cluster.raft(1)));
 
-            // When: a removed node returns with its old directory, as a pod that is scaled down and up
+            cluster.await("every probe passes", () -> cluster.health(1).healthy());
+
+            // When
             cluster.kill(3);
+
+            // Then the very next health knows it
+            assertEquals(2, cluster.health(1).alive());
+
+            // When: a removed node returns with its old directory, as a pod that is scaled down and up
             cluster.call(1, AdminMethods.MEMBERS_REMOVE, new MembersRemove.Request("3", false, false, false));
             cluster.start(3);
             cluster.exit(3);
