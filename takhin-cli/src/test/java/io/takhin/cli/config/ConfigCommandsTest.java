@@ -95,7 +95,7 @@ class ConfigCommandsTest {
                 "raft: {enabled: true, initialVoters: ['2@127.0.0.1:7']}|does not include this node",
                 "topics: {configs: {no.such: 1}}|no.such",
                 "topics: {configs: {retention.ms: week}}|retention.ms",
-                "kafka: {maxRequestBytes: 64MiB, requestMemory: 4MiB}|kafka.requestMemory",
+                "kafka: {maxRequestBytes: 4MiB, maxOtherRequestBytes: 8MiB}|kafka.maxOtherRequestBytes",
                 "groups: {minSessionTimeout: 1h, maxSessionTimeout: 1m}|groups.minSessionTimeout"
             })
     void refusesWhatServeRefuses(String yaml, String problem, @TempDir Path directory) throws IOException {

@@ -80,10 +80,10 @@ public record KafkaConfig(
                 + " request; then the connection is closed.")
         Duration receiveTimeout,
 
-        @Limit("the connection is closed")
-        @Setting(value = "32MiB", min = "4MiB", max = "1GiB")
-        @Doc("Maximum size of a produce request; a larger one closes its connection. Record batches are limited by"
-                + " the topic's max.message.bytes; a larger one is refused with MESSAGE_TOO_LARGE.")
+        @Limit("refused with MESSAGE_TOO_LARGE")
+        @Setting(value = "100MiB", min = "4MiB", max = "1GiB")
+        @Doc("Maximum size of a produce request, and at most a fifth of the heap. Record batches are also limited"
+                + " by the topic's max.message.bytes. Larger ones are refused with MESSAGE_TOO_LARGE.")
         DataSize maxRequestBytes,
 
         @Limit("the connection is closed")
@@ -100,7 +100,7 @@ public record KafkaConfig(
         @Limit("no further request is read until memory is free")
         @Setting(value = "96MiB", min = "4MiB", max = "64GiB")
         @Doc("Memory for all requests together, half of it for those from one address; when it is used up, no"
-                + " request is read until some is free. At least maxRequestBytes.")
+                + " request is read until some is free. Requests above 8 MiB have memory of their own.")
         DataSize requestMemory,
 
         @Limit("the connection is not read until some are answered")

@@ -32,7 +32,7 @@ public record LimitsConfig(
         int consumeStreams,
 
         @Limit("refused with MESSAGE_TOO_LARGE")
-        @Setting(value = "32MiB", min = "1MiB", max = "1GiB")
-        @Doc("Maximum size of the records of one batch after decompression. Larger batches are refused as too large."
-                + " Segments that already have one are not compacted.")
+        @Setting(value = "65MiB", min = "1MiB", max = "1GiB")
+        @Doc("Maximum size of the records of one batch after decompression, and at most a fifth of the heap. Larger"
+                + " batches are refused as too large. Segments that already have one are not compacted.")
         DataSize decompressedBatchBytes) {}

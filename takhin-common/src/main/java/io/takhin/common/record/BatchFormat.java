@@ -1,5 +1,6 @@
 package io.takhin.common.record;
 
+import io.takhin.common.config.Limit;
 import java.nio.ByteBuffer;
 
 /**
@@ -74,6 +75,13 @@ public final class BatchFormat {
 
     /** Attribute bit of batches with a transaction marker instead of records. */
     public static final int CONTROL = 0x20;
+
+    /** Maximum size of a batch, in bytes: a value of 64 MiB with its key and headers. */
+    @Limit(of = "Record batch, whatever the topic's max.message.bytes", value = "refused with MESSAGE_TOO_LARGE")
+    public static final int BYTES_MAX = 65 << 20;
+
+    /** Batches and requests above this size, in bytes, get memory of their own, so that they don't delay the others. */
+    public static final int LARGE_BYTES = 8 << 20;
 
     private BatchFormat() {}
 

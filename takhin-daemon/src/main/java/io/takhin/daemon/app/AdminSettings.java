@@ -63,7 +63,8 @@ final class AdminSettings {
                                 configuration.limits().produceBytes().bytes()),
                         memory.pool(
                                 MemoryShare.CONSUME_STREAMS,
-                                CONSUME_STREAM_BYTES * configuration.limits().consumeStreams())),
+                                CONSUME_STREAM_BYTES * configuration.limits().consumeStreams()),
+                        memory.largeBatches()),
                 configuration.topics().autoCreate(),
                 version,
                 withConsensus,

@@ -7,6 +7,8 @@ import io.takhin.common.config.KafkaConfig;
 import io.takhin.common.config.ListenerConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.net.BytePool;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.admin.Rejections;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -88,11 +90,10 @@ final class KafkaServer implements AutoCloseable {
                         ListenerCertificates.security(name, listener, node),
                         node.anonymousClients())));
         try {
-            long requestMemory = Math.max(
-                    kafka.maxRequestBytes().bytes(),
-                    memory.grant(
-                            MemoryShare.KAFKA_REQUESTS, kafka.requestMemory().bytes()));
-            var listeners = KafkaListeners.bind(settings, limits(kafka, requestMemory));
+            long requestMemory = memory.grant(
+                    MemoryShare.KAFKA_REQUESTS, kafka.requestMemory().bytes());
+            var listeners = KafkaListeners.bind(
+                    settings, limits(kafka, requestMemory, memory.largeBatches()), memory.largeBatches());
             memory.show(MemoryShare.KAFKA_REQUESTS, requestMemory, () -> requestMemory - listeners.requestMemoryFree());
             return new KafkaServer(configuration, node, memory, listeners);
         } catch (IOException e) {
@@ -112,12 +113,7 @@ final class KafkaServer implements AutoCloseable {
     /** Refuses settings that contradict each other, with USAGE. */
     static void check(KafkaConfig kafka) {
         KafkaAddresses.check(kafka);
-        if (kafka.requestMemory().bytes() < kafka.maxRequestBytes().bytes()) {
-            throw TakhinException.of(
-                    ErrorCode.USAGE,
-                    "kafka.requestMemory: " + kafka.requestMemory() + " is less than kafka.maxRequestBytes, "
-                            + kafka.maxRequestBytes());
-        }
+
         if (kafka.maxOtherRequestBytes().bytes() > kafka.maxRequestBytes().bytes()) {
             throw TakhinException.of(
                     ErrorCode.USAGE,
@@ -126,11 +122,13 @@ final class KafkaServer implements AutoCloseable {
         }
     }
 
-    private static ListenerLimits limits(KafkaConfig kafka, long requestMemory) {
+    private static ListenerLimits limits(KafkaConfig kafka, long requestMemory, BytePool largeRequests) {
+        int requestBytes = (int)
+                Math.min(kafka.maxRequestBytes().bytes(), Math.max(BatchFormat.LARGE_BYTES, largeRequests.bytesMax()));
         return new ListenerLimits(
                 ListenerLimits.DEFAULT.processors(),
-                kafka.maxRequestBytes().bytesInt(),
-                kafka.maxOtherRequestBytes().bytesInt(),
+                requestBytes,
+                Math.min(requestBytes, kafka.maxOtherRequestBytes().bytesInt()),
                 kafka.maxRequestFields(),
                 requestMemory,
                 kafka.maxInFlight(),

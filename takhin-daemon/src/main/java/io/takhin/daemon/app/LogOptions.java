@@ -4,16 +4,12 @@ import io.takhin.common.config.Configuration;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.memory.MemoryBudget;
-import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.nio.file.Path;
 
 /** The options of partition logs and the rules for their configs, from the configuration. */
 final class LogOptions {
-
-    /** Number of copies of a batch on the heap during compaction. */
-    private static final int COPIES = 3;
 
     private LogOptions() {}
 
@@ -26,14 +22,9 @@ final class LogOptions {
                 storage.cleanerInterval(),
                 storage.maxTransactionTimeout(),
                 storage.cleanerBuffer().bytesInt(),
-                memory.grant(
-                                MemoryShare.COMPACTION,
-                                COPIES
-                                        * configuration
-                                                .limits()
-                                                .decompressedBatchBytes()
-                                                .bytes())
-                        / COPIES,
+                Math.min(
+                        configuration.limits().decompressedBatchBytes().bytes(),
+                        memory.largeBatches().bytesMax()),
                 storage.scrubRate().bytes());
     }
 

@@ -6,6 +6,7 @@ import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.apply.PeerAdmission;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.apply.SnapshotTransfer;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.JoinListener;
@@ -13,6 +14,7 @@ import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
 import io.takhin.daemon.cluster.propose.ProposalReply;
+import io.takhin.daemon.cluster.propose.Uploads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendEntry;
@@ -21,6 +23,7 @@ import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerMessage;
 import io.takhin.raft.peer.PeerMessageHandler;
 import io.takhin.raft.peer.UnknownRaftGroupException;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -145,6 +148,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
     }
 
     private CompletableFuture<Outcome<byte[]>> propose(Parts connected, RaftGroupMember<?> group, ByteBuffer entry) {
+        if (Uploads.isPart(entry)) {
+            return group.uploads().add(entry, whole -> propose(connected, group, whole));
+        }
         var full = AppendEntry.is(entry) && !group.id().equals(ids.metadata())
                 ? connected.space.refusal()
                 : Optional.<Rejection>empty();
@@ -156,12 +162,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
     private static byte[] answer(Parts connected, RaftGroupMember<?> group, ReplicaQuery query, ByteBuffer json)
             throws IOException {
         return switch (query) {
-            case ReplicaQuery.NewestCheckpoint _ ->
-                group.snapshotter()
-                        .newestForCopy()
-                        .orElseThrow(() -> new IOException("there is no snapshot yet"))
-                        .toBytes();
-            case ReplicaQuery.Records _ -> {
+            case ReplicaQuery.NewestCheckpoint _ -> SnapshotTransfer.start(newestSnapshot(group));
+            case ReplicaQuery.SnapshotPart(var position) -> SnapshotTransfer.part(newestSnapshot(group), position);
+            case ReplicaQuery.Records _, ReplicaQuery.BatchPart _ -> {
                 group.snapshotter().extend();
                 yield group.machine().answer(json);
             }
@@ -175,5 +178,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
             case ReplicaQuery.Hello _, ReplicaQuery.Admit _, ReplicaQuery.OnPartition _, ReplicaQuery.Elected _ ->
                 throw new IllegalStateException("answered before");
         };
+    }
+
+    private static Snapshot newestSnapshot(RaftGroupMember<?> group) throws IOException {
+        return group.snapshotter().newestForCopy().orElseThrow(() -> new IOException("there is no snapshot yet"));
     }
 }

@@ -15,12 +15,22 @@ import java.util.function.Supplier;
 public final class MemoryBudget {
 
     private final long heapBytes;
+    private final BytePool largeBatches;
     private final List<Supplier<BytePool.Usage>> pools = new CopyOnWriteArrayList<>();
     private final List<StateLimit> limits = new CopyOnWriteArrayList<>();
     private final Set<MemoryShare> taken = EnumSet.noneOf(MemoryShare.class);
 
     public MemoryBudget(long heapBytes) {
         this.heapBytes = heapBytes;
+        this.largeBatches = new BytePool("large-batches", heapBytes / 5);
+    }
+
+    /**
+     * The memory for requests and frames above {@link io.takhin.common.record.BatchFormat#LARGE_BYTES}, which both
+     * listeners share. It is not a {@link MemoryShare}: like one item of each pool, it may exceed them.
+     */
+    public BytePool largeBatches() {
+        return largeBatches;
     }
 
     /** Creates the pool of a share. It is smaller than requested if the heap is small. */

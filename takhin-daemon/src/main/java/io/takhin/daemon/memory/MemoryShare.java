@@ -21,7 +21,7 @@ public enum MemoryShare {
     PRODUCE_STREAMS(4),
     /** Read buffers of consume streams. */
     CONSUME_STREAMS(5),
-    /** The largest batch that compaction decompresses; up to three copies exist while it is rewritten. */
+    /** A batch that is compacted or recompressed, in up to three copies. A larger one may exceed this with one copy. */
     COMPACTION(12),
     /** Consumer groups: their members and committed offsets. */
     GROUP_STATE(8),

@@ -44,7 +44,10 @@ final class AdminSetup implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final AdminMemory memory = new AdminMemory(
-            new BytePool("requests", 32 << 20), new BytePool("produce", 64 << 20), new BytePool("consume", 16 << 20));
+            new BytePool("requests", 32 << 20),
+            new BytePool("produce", 64 << 20),
+            new BytePool("consume", 16 << 20),
+            new BytePool("large", 128 << 20));
 
     static final HttpLimits TIGHT = new HttpLimits(
             4,

@@ -65,7 +65,7 @@ class RecordReadHandlerTest {
                     Set.of(),
                     HttpLimits.DEFAULT,
                     1,
-                    new AdminMemory(memory, memory, memory),
+                    new AdminMemory(memory, memory, memory, memory),
                     false,
                     "1",
                     false,

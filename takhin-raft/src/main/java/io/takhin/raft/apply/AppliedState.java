@@ -50,6 +50,11 @@ public final class AppliedState {
      */
     private boolean copying;
 
+    private final EntryParts parts = new EntryParts();
+
+    /** Whether a snapshot was due while an entry was pending in {@link #parts}. */
+    private boolean snapshotDeferred;
+
     private long bytesSinceSnapshot;
     private long snapshotNanos;
 
@@ -140,15 +145,29 @@ public final class AppliedState {
                 installing = false;
             }
             int bytes = entry.remaining();
-            var reply = applyWhole(at, entry);
-            last = at;
+            var reply = EntryParts.isPart(entry) ? applyPart(at, entry) : applyWhole(at, entry.asReadOnlyBuffer());
+            advance(at);
             bytesSinceSnapshot += bytes;
-            if (bytesSinceSnapshot >= limits.bytes || nanoTime.getAsLong() - snapshotNanos >= limits.intervalNanos) {
+            if (snapshotDeferred
+                    || bytesSinceSnapshot >= limits.bytes
+                    || nanoTime.getAsLong() - snapshotNanos >= limits.intervalNanos) {
                 snapshot();
             }
             return Optional.of(reply);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** The reply to the last part is that of the machine; the others get an empty one. */
+    private byte[] applyPart(LogPosition at, ByteBuffer part) {
+        return parts.add(at, part).map(entry -> applyWhole(at, entry)).orElseGet(() -> new byte[0]);
+    }
+
+    private void advance(LogPosition at) {
+        last = at;
+        if (!parts.isPending(at)) {
+            parts.close();
         }
     }
 
@@ -158,7 +177,7 @@ public final class AppliedState {
         }
         applying = true;
         try {
-            var reply = machine.apply(at.term(), at.index(), entry.asReadOnlyBuffer());
+            var reply = machine.apply(at.term(), at.index(), entry);
             applying = false;
             return reply;
         } catch (UnsupportedLevelException e) {
@@ -180,6 +199,7 @@ public final class AppliedState {
                     included = last;
                 }
             }
+            parts.close();
         });
     }
 
@@ -193,7 +213,7 @@ public final class AppliedState {
             if (at.index() <= included.index()) {
                 return false;
             }
-            last = at;
+            advance(at);
             return true;
         } finally {
             lock.unlock();
@@ -207,6 +227,7 @@ public final class AppliedState {
     public void snapshot() {
         lock.lock();
         try {
+            snapshotDeferred = !copying && parts.isPending(last);
             if (isWritable() && !isHeld()) {
                 snapshotter.write(last, machine.capture());
                 bytesSinceSnapshot = 0;
@@ -218,7 +239,7 @@ public final class AppliedState {
     }
 
     private boolean isWritable() {
-        return !copying && !installing && !applying && last.index() >= 0;
+        return !copying && !installing && !applying && last.index() >= 0 && !parts.isPending(last);
     }
 
     private boolean isHeld() {
@@ -268,7 +289,7 @@ public final class AppliedState {
      *     is kept, and the next attempt resumes there
      */
     public LogPosition install(RaftGroupMachine.Source leader) throws IOException {
-        var snapshot = Snapshot.read(leader.query(machine.snapshotQuery()));
+        var snapshot = machine.newestSnapshot(leader);
         lockState();
         try {
             copying = true;
@@ -298,6 +319,7 @@ public final class AppliedState {
             long ageMs = System.currentTimeMillis() - snapshotter.newestMs();
             machine.install(snapshot.at().index(), snapshot.body(), leader, ageMs);
             installing = false;
+            parts.close();
             // The machine already has this state, even if its snapshot could not be written.
             included = snapshot.at();
             last = snapshot.at();

@@ -14,7 +14,10 @@ import java.util.Optional;
  */
 public interface RaftGroupMachine {
 
-    /** Applies a committed entry and returns the reply. */
+    /**
+     * Applies a committed entry and returns the reply. The buffer is valid only during the call, and may be changed
+     * unless it is read-only.
+     */
     byte[] apply(long term, long index, ByteBuffer entry);
 
     /**
@@ -26,8 +29,8 @@ public interface RaftGroupMachine {
     /** Tries to recover offline parts. Runs concurrently with {@link #apply}, on one thread at a time. */
     void recover(History history);
 
-    /** Returns the request that makes a {@link Source} reply with its newest snapshot. */
-    byte[] snapshotQuery();
+    /** Fetches the newest snapshot on the disk of another replica. Blocks. */
+    Snapshot newestSnapshot(Source peer) throws IOException;
 
     /** Captures the state between two entries; must be fast. */
     Captured capture();

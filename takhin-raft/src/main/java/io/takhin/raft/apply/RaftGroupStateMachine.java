@@ -5,7 +5,6 @@ import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
 import io.takhin.raft.file.RaftGroupSeed;
 import io.takhin.raft.group.LocalSubmitter;
-import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.util.Collection;
@@ -281,7 +280,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     /** Whether a leader has a snapshot that is newer than the state of this replica. */
     private boolean hasSnapshot(RaftGroupMachine.Source leader) {
         try {
-            return Snapshot.read(leader.query(machine.snapshotQuery())).at().index() > lastApplied();
+            return machine.newestSnapshot(leader).at().index() > lastApplied();
         } catch (IOException e) {
             LOG.atDebug().addKeyValue("group", name()).setCause(e).log("The leader has no snapshot to copy");
             return false;

@@ -1,6 +1,5 @@
 package io.takhin.raft.group;
 
-import io.takhin.common.config.Limit;
 import io.takhin.raft.peer.RaftRpc;
 import java.time.Duration;
 import java.util.List;
@@ -14,10 +13,7 @@ import org.apache.ratis.util.TimeDuration;
 /** The settings of Ratis 3.3.0, each with the reason for its value. All others have Ratis's defaults. */
 public final class RaftSettings {
 
-    /** Maximum size of an entry. A single append larger than the proposer's target size must still fit. */
-    @Limit(
-            of = "Entry of the Raft log, which also limits record batches in a cluster",
-            value = "refused with MESSAGE_TOO_LARGE")
+    /** Maximum size of an entry. A larger one is replicated in parts, see {@link io.takhin.raft.apply.EntryParts}. */
     public static final int ENTRY_BYTES_MAX = 8 << 20;
 
     /** Maximum size of a proposer's unanswered entries; together with its queue this limits the appends in a group. */

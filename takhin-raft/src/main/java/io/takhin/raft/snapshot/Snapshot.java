@@ -18,7 +18,9 @@ import java.util.zip.CRC32C;
 public record Snapshot(LogPosition at, byte[] body) {
 
     private static final int MAGIC = 0x544B4331;
-    private static final int HEADER_BYTES = 4 + 4 + 8 + 8 + 4;
+
+    /** Size of the serialized form without the body, in bytes. */
+    public static final int HEADER_BYTES = 4 + 4 + 8 + 8 + 4;
 
     /** Serializes the snapshot. */
     public byte[] toBytes() {
@@ -49,6 +51,11 @@ public record Snapshot(LogPosition at, byte[] body) {
         }
         in.get(body);
         return new Snapshot(at, body);
+    }
+
+    /** The size of the serialized form that begins with these bytes, which include the header; not validated. */
+    public static long sizeOf(byte[] start) {
+        return (long) HEADER_BYTES + ByteBuffer.wrap(start).getInt(HEADER_BYTES - 4);
     }
 
     /** The checksum of its body, never 0. */

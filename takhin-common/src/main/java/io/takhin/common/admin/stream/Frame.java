@@ -1,6 +1,7 @@
 package io.takhin.common.admin.stream;
 
 import io.takhin.common.config.Limit;
+import io.takhin.common.record.BatchFormat;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -33,7 +34,7 @@ public sealed interface Frame {
 
     /** Maximum size of the batches of one frame, in bytes. */
     @Limit(of = "Record batches in one frame of a stream of the admin RPC", value = "the stream ends with an error")
-    int BATCHES_BYTES_MAX = 64 << 20;
+    int BATCHES_BYTES_MAX = BatchFormat.BYTES_MAX;
 
     /**
      * A message.
@@ -131,7 +132,7 @@ public sealed interface Frame {
             if (read == length) {
                 return bytes;
             }
-            bytes = Arrays.copyOf(bytes, (int) Math.min(length, 2L * read));
+            bytes = Arrays.copyOf(bytes, 8L * read >= length ? length : 2 * read);
         }
     }
 }

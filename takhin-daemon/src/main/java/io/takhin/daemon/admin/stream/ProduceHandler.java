@@ -52,7 +52,7 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                         target,
                         open.durable(),
                         frames,
-                        options.memory().produce(),
+                        options.memory(),
                         bytes -> security.quotas().delayAppend(caller, bytes))
                 .run(opened);
     }

@@ -7,6 +7,8 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.BytePool;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.admin.AdminMemory;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Rejections;
 import io.takhin.daemon.admin.http.HttpExchange;
@@ -44,7 +46,7 @@ final class ProduceSession {
     private final ClientAppends.ToTopic topic;
     private final boolean durable;
     private final FrameSource frames;
-    private final BytePool all;
+    private final AdminMemory all;
     private final IntUnaryOperator delayMs;
     private final BytePool own = new BytePool("produce-stream", STREAM_BYTES_MAX);
 
@@ -63,7 +65,7 @@ final class ProduceSession {
             ClientAppends.ToTopic topic,
             boolean durable,
             FrameSource frames,
-            BytePool all,
+            AdminMemory all,
             IntUnaryOperator delayMs) {
         this.exchange = exchange;
         this.access = access;
@@ -115,14 +117,23 @@ final class ProduceSession {
             if (!unanswered.tryAcquire(MEMORY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw overloaded();
             }
-            if (!own.reserve(taken, MEMORY_TIMEOUT)) {
+            // A large frame is alone in its stream: it may be forwarded in parts, which later frames would overtake.
+            int ofStream = taken > BatchFormat.LARGE_BYTES ? STREAM_BYTES_MAX : taken;
+            int large = taken > BatchFormat.LARGE_BYTES ? taken : 0;
+            if (!own.reserve(ofStream, MEMORY_TIMEOUT)) {
                 unanswered.release();
                 throw overloaded();
             }
-            var arrival = all.arrival();
+            if (large > 0 && !all.largeBatches().reserve(large, MEMORY_TIMEOUT)) {
+                own.release(ofStream);
+                unanswered.release();
+                throw overloaded();
+            }
+            var arrival = (large > 0 ? new BytePool("large-frame", BatchFormat.BYTES_MAX) : all.produce()).arrival();
             Runnable release = () -> {
                 arrival.close();
-                own.release(taken);
+                own.release(ofStream);
+                all.largeBatches().release(large);
             };
             boolean handedOver = false;
             try {

@@ -8,6 +8,7 @@ import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.port.log.RecordSlice;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
@@ -149,7 +150,18 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
             throw new IOException(
                     "the copy of partition " + partition + " from offset " + from + " failed its checksum");
         }
-        return chunk.slice();
+        var large = LargeBatch.startedBy(chunk);
+        return large.isPresent() ? rest(large.get(), from) : chunk.slice();
+    }
+
+    private ByteBuffer rest(LargeBatch large, long offset) throws IOException {
+        while (true) {
+            var batch = large.add(query(
+                    new ReplicaQuery.BatchPart(partition.topicId(), partition.partition(), offset, large.position())));
+            if (batch.isPresent()) {
+                return batch.get();
+            }
+        }
     }
 
     private byte[] query(ReplicaQuery query) throws IOException {
@@ -176,7 +188,11 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
                         .array();
             }
             if (query instanceof ReplicaQuery.Records(var id, var number, var offset, var bytesMax)) {
-                return records(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES));
+                return framed(LargeBatch.start(
+                        read(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES))));
+            }
+            if (query instanceof ReplicaQuery.BatchPart(var id, var number, var offset, var position)) {
+                return LargeBatch.part(read(online(new PartitionId(id, number)), offset, 1), position);
             }
             throw new IOException("not for the group: " + query);
         }
@@ -195,14 +211,10 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
                             .orElseGet(() -> replicas.moves(partition) ? MOVED : DROPPED);
         }
 
-        private static byte[] records(ReplicaLog log, long offset, int bytesMax) throws IOException {
+        private static RecordSlice read(ReplicaLog log, long offset, int bytesMax) throws IOException {
             var read = log.read(new ReadRequest(offset, bytesMax, true, Isolation.READ_UNCOMMITTED));
             return switch (read) {
-                case Outcome.Done<ReadResult>(var result) -> {
-                    var records = ByteBuffer.allocate(result.records().sizeBytes());
-                    result.records().read(records, 0);
-                    yield framed(wholeBatches(records.flip()));
-                }
+                case Outcome.Done<ReadResult>(var result) -> result.records();
                 case Outcome.Rejected<ReadResult>(var rejection) -> throw new IOException(rejection.message());
                 case Outcome.Unknown<ReadResult>(var message) -> throw new IOException(message);
             };
@@ -213,10 +225,6 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
                     .putInt(crcOf(records))
                     .put(records)
                     .array();
-        }
-
-        private static ByteBuffer wholeBatches(ByteBuffer records) {
-            return records.limit(BatchHeader.endOfWhole(records));
         }
     }
 }

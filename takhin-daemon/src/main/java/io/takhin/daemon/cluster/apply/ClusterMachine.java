@@ -1,8 +1,8 @@
 package io.takhin.daemon.cluster.apply;
 
-import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.raft.apply.RaftGroupMachine;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -17,8 +17,8 @@ public interface ClusterMachine extends RaftGroupMachine {
     Optional<Rejection> problem(ByteBuffer entry);
 
     @Override
-    default byte[] snapshotQuery() {
-        return RecordJson.toBytes(new ReplicaQuery.NewestCheckpoint());
+    default Snapshot newestSnapshot(Source peer) throws IOException {
+        return SnapshotTransfer.fetch(peer);
     }
 
     /** Handles another node's {@link ReplicaQuery}, given as JSON, and returns the reply. May block. */

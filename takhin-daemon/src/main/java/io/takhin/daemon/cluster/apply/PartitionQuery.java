@@ -19,6 +19,9 @@ public sealed interface PartitionQuery {
         }
     }
 
+    /** Reads a part of the batch that contains an offset, after it was cut off, see {@link LargeBatch}. */
+    record ReadPart(long offset, int position) implements PartitionQuery {}
+
     /** Looks up an offset. */
     record OffsetAt(OffsetQuery query) implements PartitionQuery {}
 

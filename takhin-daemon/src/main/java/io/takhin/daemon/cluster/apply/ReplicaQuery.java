@@ -32,6 +32,8 @@ public sealed interface ReplicaQuery {
         return switch (read(query, RecordJson.Unknown.IGNORE)) {
             case Hello _, Admit _ -> true;
             case NewestCheckpoint _,
+                    SnapshotPart _,
+                    BatchPart _,
                     Records _,
                     StartOffset _,
                     Join _,
@@ -54,6 +56,12 @@ public sealed interface ReplicaQuery {
 
     /** Requests the newest snapshot on disk: term, index and body. */
     record NewestCheckpoint() implements ReplicaQuery {}
+
+    /** Requests a part of the body of the newest snapshot, after it was cut off, see {@link SnapshotTransfer}. */
+    record SnapshotPart(int position) implements ReplicaQuery {}
+
+    /** Requests a part of the batch that contains an offset, after it was cut off, see {@link LargeBatch}. */
+    record BatchPart(TopicId id, int partition, long offset, int position) implements ReplicaQuery {}
 
     /**
      * Requests complete batches of a partition from an offset on, at least one and otherwise at most {@code bytesMax}

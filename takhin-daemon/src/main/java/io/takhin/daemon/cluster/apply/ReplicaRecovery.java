@@ -11,6 +11,8 @@ import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.apply.EntryParts;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -43,6 +46,7 @@ final class ReplicaRecovery {
     private final Map<PartitionId, ReplicaLog> logs = new HashMap<>();
     private DataGroupImage image;
     private long index = -1;
+    private final EntryParts parts = new EntryParts();
 
     /**
      * An attempt for a group whose newest image is {@code newest}. Adds to {@code emptied} the partitions whose logs it
@@ -74,7 +78,7 @@ final class ReplicaRecovery {
         for (var partition : offline) {
             newest.get().topic(partition.topicId()).ifPresent(placed -> open(placed.topic(), partition));
         }
-        try {
+        try (parts) {
             history.exclusively(this::release);
             while (!logs.isEmpty() && index < history.applied()) {
                 replay();
@@ -196,8 +200,13 @@ final class ReplicaRecovery {
         if (entry.isEmpty()) {
             return;
         }
-        var applied =
-                DataMachine.apply(image, entry.get().term(), index, entry.get().bytes());
+        long term = entry.get().term();
+        var bytes = entry.get().bytes();
+        var whole = EntryParts.isPart(bytes) ? parts.add(new LogPosition(term, index), bytes) : Optional.of(bytes);
+        if (whole.isEmpty()) {
+            return;
+        }
+        var applied = DataMachine.apply(image, term, index, whole.get());
         image = applied.image();
         for (var effect : applied.effects()) {
             switch (effect) {

@@ -8,6 +8,7 @@ import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Proposer;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -51,13 +52,23 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         this.replicas = replicas;
         this.producers = producers;
         this.proposer = new Proposer(
-                name(), this::submit, this::takesOver, () -> machine().image().featureLevel(), clock);
+                name(),
+                this::submit,
+                this::submitInParts,
+                this::takesOver,
+                () -> machine().image().featureLevel(),
+                clock);
         this.leaderWait = new LeaderWait(nodeId(), () -> leadership().leader());
     }
 
     /** Its number in the cluster, from 0; topics refer to their groups by it. */
     public int number() {
         return machine().image().group();
+    }
+
+    @Override
+    public boolean allowsParts() {
+        return machine().image().featureLevel() >= FeatureLevel.ENTRIES_IN_PARTS;
     }
 
     @Override
@@ -170,6 +181,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     /** Fails requests that no majority has answered in time; to be called about once a second. */
     public void failExpired() {
         states().submitter().failExpired();
+        uploads().expire();
         // Appends that waited for this node to win an election are refused if it did not.
         proposer.leaderChanged();
     }

@@ -1,13 +1,18 @@
 package io.takhin.daemon.cluster.group;
 
+import io.takhin.common.record.BatchBuffers;
+import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Submitter;
+import io.takhin.daemon.cluster.propose.Uploads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.CommandReply;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +67,8 @@ public final class RaftGroupClient {
     public CompletableFuture<Outcome<CommandReply>> command(
             ByteBuffer command, Duration timeout, RefusedAgain refusedAgain) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        return new CommandAttempts(() -> send(command, deadlineNanos), deadlineNanos, refusedAgain).first(noLeader());
+        return new CommandAttempts(() -> send(List.of(command), deadlineNanos), deadlineNanos, refusedAgain)
+                .first(noLeader());
     }
 
     static boolean isForLater(Rejection rejection) {
@@ -71,10 +77,15 @@ public final class RaftGroupClient {
 
     /** Proposes an entry; sent again only while it is certainly not in the log. */
     public CompletableFuture<Outcome<byte[]>> send(ByteBuffer entry, Duration timeout) {
+        return send(List.of(entry), timeout);
+    }
+
+    /** The same for an entry that consists of several buffers; a large one is not copied as a whole. */
+    public CompletableFuture<Outcome<byte[]>> send(List<ByteBuffer> entry, Duration timeout) {
         return send(entry, System.nanoTime() + timeout.toNanos());
     }
 
-    private CompletableFuture<Outcome<byte[]>> send(ByteBuffer entry, long deadlineNanos) {
+    private CompletableFuture<Outcome<byte[]>> send(List<ByteBuffer> entry, long deadlineNanos) {
         return once(entry)
                 .thenCompose(outcome -> outcome instanceof Outcome.Rejected<byte[]>(var rejection)
                                 && isForLater(rejection)
@@ -83,15 +94,31 @@ public final class RaftGroupClient {
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    private CompletableFuture<Outcome<byte[]>> once(ByteBuffer entry) {
+    private CompletableFuture<Outcome<byte[]>> once(List<ByteBuffer> entry) {
+        int size = entry.stream().mapToInt(ByteBuffer::remaining).sum();
         if (group.leads()) {
-            return local.submit(entry);
+            return joined(entry, size, local);
         }
         // If this node is the leader but not ready yet, wait for it.
         return group.leaderMember()
                 .filter(leader -> leader.id() != group.nodeId())
-                .map(leader -> peers.propose(group.id(), leader, entry))
+                .<Submitter>map(leader -> bytes -> peers.propose(group.id(), leader, bytes))
+                .map(leader ->
+                        size > LargeBatch.MESSAGE_BYTES_MAX ? Uploads.send(entry, leader) : joined(entry, size, leader))
                 .orElseGet(() -> CompletableFuture.completedFuture(noLeader()));
+    }
+
+    private static CompletableFuture<Outcome<byte[]>> joined(List<ByteBuffer> entry, int size, Submitter target) {
+        if (entry.size() == 1) {
+            return target.submit(entry.getFirst());
+        }
+        try {
+            var whole = size > LargeBatch.MESSAGE_BYTES_MAX ? BatchBuffers.allocate(size) : ByteBuffer.allocate(size);
+            entry.forEach(buffer -> whole.put(buffer.duplicate()));
+            return target.submit(whole.flip());
+        } catch (IOException e) {
+            return CompletableFuture.completedFuture(Outcome.reject(Reason.NOT_READY, String.valueOf(e.getMessage())));
+        }
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.takhin.daemon.cluster.group;
 
 import io.takhin.daemon.cluster.apply.ClusterMachine;
+import io.takhin.daemon.cluster.propose.LargeEntries;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.propose.Uploads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.Membership;
@@ -10,6 +12,7 @@ import io.takhin.daemon.core.placement.Voters;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
+import io.takhin.raft.group.RaftSettings;
 import io.takhin.raft.group.Submitted;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
@@ -26,6 +29,8 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
 
     private final RaftGroupReplica<M> replica;
     private final RaftGroupClient client;
+    private final LargeEntries largeEntries = new LargeEntries(this::submit);
+    private final Uploads uploads = new Uploads();
 
     RaftGroupMember(RaftGroupReplica<M> replica, RaftNode node, Peers peers) {
         super(node, replica.states(), peers.client());
@@ -51,7 +56,31 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
         return machine()
                 .problem(entry)
                 .map(problem -> CompletableFuture.<Outcome<byte[]>>completedFuture(new Outcome.Rejected<>(problem)))
-                .orElseGet(() -> submit(entry));
+                .orElseGet(() -> entry.remaining() > RaftSettings.APPEND_BYTES_MAX
+                        ? submitInParts(List.of(entry))
+                        : submit(entry));
+    }
+
+    /**
+     * Like {@link #submit}, for an entry that is too large for the log. Refused unless the feature level allows that.
+     */
+    final CompletableFuture<Outcome<byte[]>> submitInParts(List<ByteBuffer> entry) {
+        return allowsParts()
+                ? largeEntries.submit(entry)
+                : CompletableFuture.completedFuture(Outcome.reject(
+                        Reason.RECORD_TOO_LARGE,
+                        "an entry of Raft group " + name() + " can have at most " + RaftSettings.APPEND_BYTES_MAX
+                                + " bytes"));
+    }
+
+    /** Whether all replicas assemble entries from parts. */
+    boolean allowsParts() {
+        return false;
+    }
+
+    /** Collects large entries that other nodes forward. */
+    public final Uploads uploads() {
+        return uploads;
     }
 
     /** Appends a checked entry to the log of this node's replica, which must lead. */

@@ -64,11 +64,13 @@ public final class PartitionAppends {
 
     private CompletableFuture<Outcome<Appended>> append(
             PartitionId id, PartitionLookup.Open open, AppendRequest request) {
-        if (request.batches().remaining() > RaftSettings.APPEND_BYTES_MAX) {
+        if (request.batches().remaining() > RaftSettings.APPEND_BYTES_MAX
+                && !open.group().allowsParts()) {
             return refused(new Rejection(
                     Reason.RECORD_TOO_LARGE,
                     request.batches().remaining() + " bytes in one request exceed the limit of "
-                            + RaftSettings.APPEND_BYTES_MAX));
+                            + RaftSettings.APPEND_BYTES_MAX
+                            + " that applies until the cluster is upgraded: run takhin cluster upgrade"));
         }
         var group = open.group();
         if (request.leaderOnly() && !group.leads() && !group.takesOver()) {
@@ -112,7 +114,9 @@ public final class PartitionAppends {
 
     private CompletableFuture<Outcome<Appended>> forward(
             AppendEntry.Item item, int featureLevel, RaftGroupClient client) {
-        var entry = new AppendEntry(clock.millis(), List.of(item)).toBytes(featureLevel);
+        var entry = item.batches().remaining() > RaftSettings.APPEND_BYTES_MAX
+                ? AppendEntry.withoutCopy(clock.millis(), item)
+                : List.of(new AppendEntry(clock.millis(), List.of(item)).toBytes(featureLevel));
         forwarding.incrementAndGet();
         return client.send(entry, TIMEOUT)
                 .whenComplete((_, _) -> forwarding.decrementAndGet())

@@ -2,10 +2,10 @@ package io.takhin.daemon.cluster.partition;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.Isolation;
@@ -67,6 +67,9 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
                                         atLeastOne,
                                         committedOnly ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED))
                         .thenApply(outcome -> outcome.map(PartitionQueryHandler::bytes));
+            case PartitionQuery.ReadPart(var offset, var position) ->
+                requests.read(id, new ReadRequest(offset, 1, true, Isolation.READ_UNCOMMITTED))
+                        .thenApply(outcome -> outcome.map(result -> part(result, position)));
             case PartitionQuery.OffsetAt(var offset) ->
                 requests.offsetAt(id, offset).thenApply(outcome -> outcome.map(RecordJson::toBytes));
             case PartitionQuery.Producers _ ->
@@ -104,10 +107,7 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
      */
     private static byte[] bytes(ReadResult result) {
         try {
-            var records = ByteBuffer.allocate(result.records().sizeBytes());
-            result.records().read(records, 0);
-            records.flip();
-            records.limit(BatchHeader.endOfWhole(records));
+            var records = LargeBatch.start(result.records());
             var bytes = ByteBuffer.allocate(3 * Long.BYTES
                             + Integer.BYTES
                             + result.aborted().size() * 2 * Long.BYTES
@@ -174,5 +174,13 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
                 extent.highWatermark,
                 extent.lastStableOffset,
                 extent.sizeBytes);
+    }
+
+    private static byte[] part(ReadResult result, int position) {
+        try {
+            return LargeBatch.part(result.records(), position);
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
     }
 }

@@ -72,11 +72,13 @@ public final class PartitionRequests {
     }
 
     public CompletableFuture<Outcome<ReadResult>> read(PartitionId id, ReadRequest request) {
-        return at(
-                id,
-                () -> PartitionQuery.Read.of(request),
-                PartitionQueryHandler::readResult,
-                open -> submit(id, "read", () -> open.log().read(reachable(open, request))));
+        return then(
+                partitions.assigned(id),
+                assigned -> partitions.isHere(id, assigned)
+                        ? then(
+                                partitions.open(id, assigned),
+                                open -> submit(id, "read", () -> open.log().read(reachable(open, request))))
+                        : elsewhere.read(id, assigned.number(), request));
     }
 
     /**

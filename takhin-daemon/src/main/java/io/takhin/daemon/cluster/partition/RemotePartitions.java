@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.partition;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
@@ -11,6 +12,10 @@ import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReadResult;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -63,5 +68,54 @@ public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, P
                                                 + failure.getMessage())))
                 .orElseGet(() -> CompletableFuture.completedFuture(
                         Outcome.reject(Reason.NOT_READY, "no leader of partition " + id + " is known; try again")));
+    }
+
+    /**
+     * Reads from the leader of a partition's data group, with further requests for a large batch. Fails as
+     * {@link #query}.
+     */
+    CompletableFuture<Outcome<ReadResult>> read(PartitionId id, int group, ReadRequest request) {
+        return query(id, group, PartitionQuery.Read.of(request), PartitionQueryHandler::readResult)
+                .thenCompose(outcome -> {
+                    try {
+                        if (outcome instanceof Outcome.Done<ReadResult>(var result)
+                                && result.records() instanceof HeapRecordSlice(var start)) {
+                            var large = LargeBatch.startedBy(start);
+                            if (large.isPresent()) {
+                                return rest(id, group, request.offset(), large.get())
+                                        .thenApply(whole -> whole.map(batch -> new ReadResult(
+                                                new HeapRecordSlice(batch),
+                                                result.startOffset(),
+                                                result.highWatermark(),
+                                                result.lastStableOffset(),
+                                                result.aborted())));
+                            }
+                        }
+                        return CompletableFuture.completedFuture(outcome);
+                    } catch (IOException e) {
+                        return notRead(e);
+                    }
+                });
+    }
+
+    private CompletableFuture<Outcome<ByteBuffer>> rest(PartitionId id, int group, long offset, LargeBatch large) {
+        return query(id, group, new PartitionQuery.ReadPart(offset, large.position()), part -> part)
+                .thenCompose(outcome -> {
+                    if (!(outcome instanceof Outcome.Done<byte[]>(var part))) {
+                        return CompletableFuture.completedFuture(outcome.map(ByteBuffer::wrap));
+                    }
+                    try {
+                        return large.add(part)
+                                .map(batch -> CompletableFuture.completedFuture(Outcome.done(batch)))
+                                .orElseGet(() -> rest(id, group, offset, large));
+                    } catch (IOException e) {
+                        return notRead(e);
+                    }
+                });
+    }
+
+    private static <T> CompletableFuture<Outcome<T>> notRead(IOException failure) {
+        return CompletableFuture.completedFuture(
+                Outcome.reject(Reason.NOT_READY, failure.getMessage() + "; try again"));
     }
 }

@@ -4,6 +4,7 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery.Checkpointed;
+import io.takhin.daemon.cluster.apply.SnapshotTransfer;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
@@ -13,7 +14,6 @@ import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -73,8 +73,7 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
         get(peers.query(ids.data(group), survivor, new ReplicaQuery.InspectLog(true)));
         get(snapshot(group, survivor, -1));
         return DataGroup.imageOf(
-                Snapshot.read(get(peers.query(ids.data(group), survivor, new ReplicaQuery.NewestCheckpoint())))
-                        .body());
+                SnapshotTransfer.fetch(peers.source(ids.data(group), survivor)).body());
     }
 
     /** Completes when a member's snapshot includes an entry, or with -1 what the member has applied. */

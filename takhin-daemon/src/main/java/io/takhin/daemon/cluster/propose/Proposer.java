@@ -7,17 +7,24 @@ import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
+import io.takhin.raft.group.RaftSettings;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Packs appends into entries of a data group's log. While nothing is in flight, an append is proposed immediately on
@@ -52,6 +59,7 @@ public final class Proposer implements AutoCloseable {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
     private final Submitter submitter;
+    private final Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts;
     private final BooleanSupplier takingOver;
     private final IntSupplier featureLevel;
     private final Clock clock;
@@ -59,6 +67,10 @@ public final class Proposer implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+
+    /** For each partition with a large append in flight, the appends that follow it. */
+    private final Map<PartitionId, List<Pending>> held = new HashMap<>();
+
     private int queuedBytes;
     private int inFlight;
     private boolean proposing;
@@ -68,16 +80,31 @@ public final class Proposer implements AutoCloseable {
         int bytes() {
             return batches.batches().remaining() + AppendEntry.ITEM_BYTES + PENDING_OVERHEAD_BYTES;
         }
+
+        boolean isLarge() {
+            return batches.batches().remaining() > RaftSettings.APPEND_BYTES_MAX;
+        }
+
+        AppendEntry.Item item() {
+            return new AppendEntry.Item(partition, batches.origin(), batches.batches());
+        }
     }
 
     /**
-     * Starts the thread of a group. While {@code takingOver} returns true, this node is about to lead or is still
-     * applying entries of earlier leaders, and nothing is proposed; {@link #leaderChanged} signals that this may have
-     * ended.
+     * Starts the thread of a group. {@code inParts} submits an entry that is too large for the log; only later appends
+     * to the same partition wait for that. While {@code takingOver} returns true, this node is about to lead or is
+     * still applying entries of earlier leaders, and nothing is proposed; {@link #leaderChanged} signals that this may
+     * have ended.
      */
     public Proposer(
-            String group, Submitter submitter, BooleanSupplier takingOver, IntSupplier featureLevel, Clock clock) {
+            String group,
+            Submitter submitter,
+            Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts,
+            BooleanSupplier takingOver,
+            IntSupplier featureLevel,
+            Clock clock) {
         this.submitter = submitter;
+        this.inParts = inParts;
         this.takingOver = takingOver;
         this.featureLevel = featureLevel;
         this.clock = clock;
@@ -100,8 +127,7 @@ public final class Proposer implements AutoCloseable {
             if (queuedBytes > 0 && queuedBytes + pending.bytes() > QUEUE_BYTES_MAX) {
                 return done(Reason.OVERLOADED, queuedBytes + " bytes are queued for replication; try again");
             }
-            queue.add(pending);
-            queuedBytes += pending.bytes();
+            enqueue(pending);
             due = inFlight == 0 && due() ? take() : List.of();
             signalDue();
         } finally {
@@ -111,6 +137,16 @@ public final class Proposer implements AutoCloseable {
             propose(due);
         }
         return pending.answer;
+    }
+
+    private void enqueue(Pending pending) {
+        var following = held.get(pending.partition);
+        if (following == null) {
+            queue.add(pending);
+            queuedBytes += pending.bytes();
+        } else {
+            following.add(pending);
+        }
     }
 
     private void run() {
@@ -164,9 +200,33 @@ public final class Proposer implements AutoCloseable {
             bytes += head.bytes();
         }
         queuedBytes -= bytes;
-        inFlight++;
+        if (taken.getFirst().isLarge()) {
+            hold(taken.getFirst().partition);
+        } else {
+            inFlight++;
+        }
         proposing = true;
         return taken;
+    }
+
+    private void hold(PartitionId partition) {
+        var following = queue.stream()
+                .filter(pending -> pending.partition.equals(partition))
+                .collect(Collectors.toCollection(ArrayList::new));
+        queue.removeIf(pending -> pending.partition.equals(partition));
+        queuedBytes -= following.stream().mapToInt(Pending::bytes).sum();
+        held.put(partition, following);
+    }
+
+    private void release(PartitionId partition) {
+        lock.lock();
+        try {
+            Objects.requireNonNullElse(held.remove(partition), List.<Pending>of())
+                    .forEach(this::enqueue);
+            signalDue();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void propose(List<Pending> batch) {
@@ -184,20 +244,25 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void submit(List<Pending> batch) {
-        var items = batch.stream()
-                .map(pending ->
-                        new AppendEntry.Item(pending.partition, pending.batches.origin(), pending.batches.batches()))
-                .toList();
-        var _ = submitter
-                .submit(new AppendEntry(clock.millis(), items).toBytes(featureLevel.getAsInt()))
-                .whenComplete((outcome, failure) -> {
-                    entryAnswered();
-                    if (failure == null) {
-                        answer(batch, outcome.map(reply -> AppendReply.read(ByteBuffer.wrap(reply), batch.size())));
-                    } else {
-                        batch.forEach(pending -> pending.answer.completeExceptionally(failure));
-                    }
-                });
+        var first = batch.getFirst();
+        var submitted = first.isLarge()
+                ? inParts.apply(AppendEntry.withoutCopy(clock.millis(), first.item()))
+                : submitter.submit(new AppendEntry(
+                                clock.millis(),
+                                batch.stream().map(Pending::item).toList())
+                        .toBytes(featureLevel.getAsInt()));
+        var _ = submitted.whenComplete((outcome, failure) -> {
+            if (first.isLarge()) {
+                release(first.partition);
+            } else {
+                entryAnswered();
+            }
+            if (failure == null) {
+                answer(batch, outcome.map(reply -> AppendReply.read(ByteBuffer.wrap(reply), batch.size())));
+            } else {
+                batch.forEach(pending -> pending.answer.completeExceptionally(failure));
+            }
+        });
     }
 
     private void entryAnswered() {
@@ -231,8 +296,10 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             closed = true;
-            refused = List.copyOf(queue);
+            refused = Stream.concat(queue.stream(), held.values().stream().flatMap(List::stream))
+                    .toList();
             queue.clear();
+            held.clear();
             queuedBytes = 0;
             changed.signalAll();
         } finally {

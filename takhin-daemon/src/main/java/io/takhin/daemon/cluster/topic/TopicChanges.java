@@ -26,7 +26,6 @@ import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.log.TopicConfigRules;
-import io.takhin.raft.group.RaftSettings;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +96,7 @@ public final class TopicChanges {
         if (topic.assignment().isEmpty() && wanted > voters()) {
             return refused(Reason.INVALID_REPLICATION_FACTOR, voters() + " voters can't host " + wanted + " replicas");
         }
-        var problem = problem(topic.configs());
+        var problem = rules.problem(topic.configs());
         if (problem.isPresent()) {
             return refused(Reason.INVALID_CONFIG, problem.get());
         }
@@ -188,7 +187,7 @@ public final class TopicChanges {
                     Map<String, String> configs = new TreeMap<>(topic.configs());
                     configs.putAll(change.set());
                     change.remove().forEach(configs::remove);
-                    return problem(configs)
+                    return rules.problem(configs)
                             .<Outcome<MetadataCommand>>map(problem -> Outcome.reject(Reason.INVALID_CONFIG, problem))
                             .orElseGet(() -> Outcome.done(
                                     new MetadataCommand.AlterConfigs(topic.id(), change.set(), change.remove())));
@@ -268,17 +267,6 @@ public final class TopicChanges {
             return CompletableFuture.failedFuture(new IllegalStateException("changed no topic"));
         }
         return placement.place(topic, reply.index(), how.timeout()).thenApply(outcome -> outcome.map(_ -> topic));
-    }
-
-    /** Why a topic's configs are invalid; its largest batch must fit into one entry of the Raft log. */
-    private Optional<String> problem(Map<String, String> configs) {
-        return rules.problem(configs)
-                .or(() -> rules.effective(configs).stream()
-                        .filter(config -> config.name().equals("max.message.bytes")
-                                && Long.parseLong(config.value()) > RaftSettings.APPEND_BYTES_MAX)
-                        .map(config -> "max.message.bytes is " + config.value() + "; a cluster takes at most "
-                                + RaftSettings.APPEND_BYTES_MAX)
-                        .findFirst());
     }
 
     private MetadataImage image() {

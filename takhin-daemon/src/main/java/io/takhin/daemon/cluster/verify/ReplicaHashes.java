@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.verify;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.BatchBuffers;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
@@ -144,7 +145,7 @@ public final class ReplicaHashes {
     private static ByteBuffer read(Outcome<ReadResult> outcome) throws IOException {
         return switch (outcome) {
             case Outcome.Done<ReadResult>(var result) -> {
-                var records = ByteBuffer.allocate(result.records().sizeBytes());
+                var records = BatchBuffers.allocate(result.records().sizeBytes());
                 result.records().read(records, 0);
                 records.flip();
                 yield records.limit(BatchHeader.endOfWhole(records));

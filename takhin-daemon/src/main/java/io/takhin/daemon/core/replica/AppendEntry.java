@@ -2,6 +2,7 @@ package io.takhin.daemon.core.replica;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
 
     /**
      * Reads an entry whose first byte was {@code kind}. The batches are copied, because the Raft log's cache must not
-     * change.
+     * change, except large ones in a buffer that is not read-only.
      *
      * @throws RuntimeException if {@link #toBytes} did not write it
      */
@@ -97,8 +98,11 @@ public record AppendEntry(long nowMs, List<Item> items) {
                 throw new IllegalArgumentException(
                         "an item has " + length + " bytes, but only " + bytes.remaining() + " remain");
             }
-            var batches = ByteBuffer.allocate(length);
-            bytes.get(batches.array());
+            var batches = bytes.slice(bytes.position(), length);
+            bytes.position(bytes.position() + length);
+            if (bytes.isReadOnly() || length < BatchFormat.LARGE_BYTES / 2) {
+                batches = ByteBuffer.allocate(length).put(batches).flip();
+            }
             items.add(new Item(partition, origin, batches));
         }
         if (bytes.hasRemaining()) {
@@ -134,5 +138,20 @@ public record AppendEntry(long nowMs, List<Item> items) {
             case 1 -> AppendOrigin.COORDINATOR;
             default -> throw new IllegalArgumentException("unknown origin " + code + " of an append");
         };
+    }
+
+    /** The entry with a single item, as buffers that follow each other; the batches are not copied. */
+    public static List<ByteBuffer> withoutCopy(long nowMs, Item item) {
+        var topic = item.partition.topicId();
+        var head = ByteBuffer.allocate(HEADER_BYTES + ITEM_BYTES)
+                .put(ALL_ORIGINS)
+                .putLong(nowMs)
+                .putInt(1)
+                .putLong(topic.mostSignificantBits())
+                .putLong(topic.leastSignificantBits())
+                .putInt(item.partition.partition())
+                .put(code(item.origin))
+                .putInt(item.batches.remaining());
+        return List.of(head.flip(), item.batches);
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.net;
 
+import io.takhin.common.record.BatchFormat;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,7 @@ final class ConnectionSweep {
     /** Closes connections that have timed out. Returns immediately if no check is due. */
     void run() {
         long now = System.nanoTime();
-        if (memory.isShort() && now - slowCheckedNs > SLOW_CHECK_NS) {
+        if ((memory.isShort() || memory.isShortForLarge()) && now - slowCheckedNs > SLOW_CHECK_NS) {
             slowCheckedNs = now;
             closeSlow();
         }
@@ -88,10 +89,12 @@ final class ConnectionSweep {
 
     private void closeSlow() {
         var slow = connections.stream()
-                .filter(connection -> memory.isShort(connection.slot.shared()))
                 .filter(connection -> {
                     var channel = selector.channel(connection.id);
-                    return channel != null && connection.isSlow(receiving(channel), SLOW_BYTES);
+                    var frame = channel == null ? null : receiving(channel);
+                    boolean isLarge = frame != null && frame.size() > BatchFormat.LARGE_BYTES;
+                    boolean isShort = memory.isShort(connection.slot.shared()) || (isLarge && memory.isShortForLarge());
+                    return channel != null && isShort && connection.isSlow(frame, SLOW_BYTES);
                 })
                 .toList();
         for (var connection : slow) {

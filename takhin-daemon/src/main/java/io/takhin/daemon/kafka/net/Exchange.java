@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.daemon.kafka.api.Reply;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -17,6 +18,9 @@ final class Exchange {
     final boolean slow;
     /** Size of the request. */
     final int requestBytes;
+
+    /** Why the request is refused as too large; it has no records then. */
+    final Optional<String> oversized;
 
     private final boolean holdsBytes;
     private long responseBytes;
@@ -49,7 +53,9 @@ final class Exchange {
         this.pipelined = pipelined;
         this.slow = slow;
         this.frame = frame;
-        this.requestBytes = frame.payload().limit();
+        this.oversized = frame.refusal();
+        this.requestBytes =
+                oversized.isPresent() ? frame.size() : frame.payload().limit();
         this.holdsBytes = parsed.holdsFrame();
         this.responseBytes = responseBytes;
         this.reserved = responseBytes == 0;

@@ -1,11 +1,14 @@
 package io.takhin.daemon.kafka.net;
 
+import io.takhin.common.record.BatchFormat;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.ScatteringByteChannel;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.network.InvalidReceiveException;
 import org.apache.kafka.common.network.KafkaChannel;
@@ -14,12 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A frame of Kafka's protocol (length as i32, then that many bytes) while it is received and handled. Its buffer grows
- * with the received data, to at most four times its size. Kafka's own class allocates the declared length at once.
+ * with the received data, to at most four times its size. Kafka's own class allocates the declared length at once. So
+ * does this one for a large request, after its first bytes and from a pool of its own.
  */
 final class IncomingFrame extends NetworkReceive {
 
     private static final int FIRST_BYTES = 64 << 10;
     private static final int GROWTH = 4;
+
+    /** The JDK copies through a native buffer of the size that it is asked to read. */
+    private static final int READ_BYTES_MAX = 1 << 20;
+
     private static final VarHandle RECEIVE = receive();
 
     private final int bytesMax;
@@ -29,6 +37,7 @@ final class IncomingFrame extends NetworkReceive {
     private int bytes = -1;
     private @Nullable ByteBuffer buffer;
     private boolean starved;
+    private @Nullable OversizedProduce oversized;
     private long parsingBytes;
     private long starvedSinceNs;
 
@@ -76,21 +85,46 @@ final class IncomingFrame extends NetworkReceive {
                 return read;
             }
             bytes = length.getInt(0);
-            if (bytes < 0 || bytes > bytesMax) {
+            if (bytes < 0 || bytes > Math.max(bytesMax, OversizedProduce.BYTES_MAX)) {
                 throw new InvalidReceiveException("a frame of " + bytes + " bytes exceeds the limit of " + bytesMax);
             }
         }
+        if (bytes > bytesMax) {
+            return read + skim(channel);
+        }
         while (ensureCapacity()) {
-            int count = channel.read(buffer);
+            var target = Objects.requireNonNull(buffer);
+            int count = channel.read(target.limit(Math.min(target.capacity(), target.position() + READ_BYTES_MAX)));
+            target.limit(target.capacity());
             if (count < 0) {
                 throw new EOFException();
             }
             read += count;
-            if (count == 0 || complete()) {
+            // Other connections get their turn during a large request.
+            if (count == 0 || complete() || read >= BatchFormat.LARGE_BYTES) {
                 break;
             }
         }
         return read;
+    }
+
+    /** Reads a frame above the limit without keeping its records. */
+    private long skim(ScatteringByteChannel channel) throws IOException {
+        if (oversized == null) {
+            starved = !memory.tryAdd(OversizedProduce.MEMORY_BYTES);
+            if (starved) {
+                return 0;
+            }
+            oversized = new OversizedProduce(bytes, bytesMax);
+        }
+        long read = oversized.readFrom(channel);
+        buffer = oversized.withoutRecords().orElse(null);
+        return read;
+    }
+
+    /** Why the request is refused if its frame exceeded the limit. Its payload then lacks the records. */
+    Optional<String> refusal() {
+        return Optional.ofNullable(oversized).map(OversizedProduce::problem);
     }
 
     /** Extends the buffer if it is full. Without memory the channel stops reading until some is released. */
@@ -99,8 +133,9 @@ final class IncomingFrame extends NetworkReceive {
         if (now != null && now.hasRemaining()) {
             return true;
         }
-        int size = now == null ? Math.min(bytes, FIRST_BYTES) : (int) Math.min(bytes, (long) now.capacity() * GROWTH);
-        starved = !memory.tryAdd(size);
+        boolean isLarge = now != null && bytes > BatchFormat.LARGE_BYTES;
+        int size = isLarge ? bytes : Math.min(bytes, now == null ? FIRST_BYTES : now.capacity() * GROWTH);
+        starved = !(isLarge ? memory.tryAddLarge(size) : memory.tryAdd(size));
         if (starved) {
             return false;
         }
@@ -109,13 +144,16 @@ final class IncomingFrame extends NetworkReceive {
             larger.put(now.flip());
             memory.remove(now.capacity());
         }
+        if (isLarge) {
+            memory.complete();
+        }
         buffer = larger;
         return true;
     }
 
     @Override
     public boolean complete() {
-        return buffer != null && buffer.position() == bytes;
+        return buffer != null && (oversized != null || buffer.position() == bytes);
     }
 
     @Override
@@ -136,7 +174,7 @@ final class IncomingFrame extends NetworkReceive {
 
     @Override
     public int bytesRead() {
-        return length.position() + (buffer == null ? 0 : buffer.position());
+        return length.position() + (oversized != null ? oversized.bytesRead() : buffer == null ? 0 : buffer.position());
     }
 
     @Override
@@ -191,7 +229,9 @@ final class IncomingFrame extends NetworkReceive {
         buffer = null;
         if (held != null) {
             memory.unqueue();
-            memory.remove(held.capacity());
+            if (!memory.removeLarge()) {
+                memory.remove(held.capacity());
+            }
             memory.complete();
         }
     }

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.common.config.Limit;
+import io.takhin.common.net.BytePool;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.kafka.api.ApiRegistry;
 import java.io.Closeable;
@@ -36,9 +37,9 @@ public final class KafkaListeners implements AutoCloseable {
     private final SlowRequests slowRequests;
     private final ClientQuotas quotas = new ClientQuotas();
 
-    private KafkaListeners(ListenerLimits limits, boolean tls) {
+    private KafkaListeners(ListenerLimits limits, BytePool largeBatches, boolean tls) {
         double byHeap = Runtime.getRuntime().maxMemory() * TLS_HEAP_SHARE / TLS_CONNECTION_BYTES;
-        this.memory = new RequestMemory(limits.requestMemoryBytes());
+        this.memory = new RequestMemory(limits.requestMemoryBytes(), largeBatches);
         this.connections = new ConnectionLimits(
                 limits.maxConnections(),
                 limits.connectionsPerIpMax(),
@@ -73,8 +74,15 @@ public final class KafkaListeners implements AutoCloseable {
      * @throws IllegalArgumentException if the security settings are invalid
      */
     public static KafkaListeners bind(List<ListenerSettings> settings, ListenerLimits limits) throws IOException {
+        return bind(settings, limits, new BytePool("large-batches", limits.maxRequestBytes()));
+    }
+
+    /** The same, with a pool for large requests that others use as well. */
+    public static KafkaListeners bind(List<ListenerSettings> settings, ListenerLimits limits, BytePool largeBatches)
+            throws IOException {
         var listeners = new KafkaListeners(
                 limits,
+                largeBatches,
                 settings.stream().anyMatch(each -> !each.security().tls().isEmpty()));
         try {
             for (var each : settings) {

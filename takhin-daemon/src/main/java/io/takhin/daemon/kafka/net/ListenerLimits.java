@@ -6,7 +6,7 @@ import java.time.Duration;
  * The limits of a node's listeners. Those of connections and memory count over all listeners, the others for each.
  *
  * @param processors number of threads that serve a listener's connections, 1 or more
- * @param maxRequestBytes maximum size of a Produce request; a larger one closes its connection
+ * @param maxRequestBytes maximum size of a Produce request; a larger one is refused as too large
  * @param smallRequestBytesMax maximum size of all other requests
  * @param maxRequestFields maximum number of fields in a request, which bounds the objects that it is parsed into
  * @param requestMemoryBytes memory for the requests and responses of all connections, counted as bytes arrive; when it
@@ -31,7 +31,7 @@ public record ListenerLimits(
     /** The defaults of the configuration. */
     public static final ListenerLimits DEFAULT = new ListenerLimits(
             Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8),
-            32 << 20,
+            100 << 20,
             4 << 20,
             1_000_000,
             96 << 20,
@@ -50,11 +50,8 @@ public record ListenerLimits(
                 || connectionsPerIpMax < 1) {
             throw new IllegalArgumentException("processors and limits are 1 or more");
         }
-        if (smallRequestBytesMax < 1
-                || maxRequestBytes < smallRequestBytesMax
-                || requestMemoryBytes < maxRequestBytes) {
-            throw new IllegalArgumentException(
-                    "a small request is at most as large as a request, and that as large as the memory for requests");
+        if (smallRequestBytesMax < 1 || maxRequestBytes < smallRequestBytesMax) {
+            throw new IllegalArgumentException("a small request is at most as large as a Produce request");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.net;
 
+import io.takhin.common.net.BytePool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,12 +32,16 @@ final class RequestMemory {
     private static final int QUEUE_SHARE = 8;
 
     private final Usage total;
+    private final BytePool large;
+    private volatile long largeRefusedNs = System.nanoTime() - SHORT_NS;
     private final AtomicLong usedBySmall = new AtomicLong();
     private final AtomicLong queued = new AtomicLong();
     private final AtomicReference<@Nullable Share> overLimit = new AtomicReference<>();
     private volatile long refusedNs = System.nanoTime() - SHORT_NS;
 
-    RequestMemory(long bytesMax) {
+    /** Takes the memory for large requests from a pool of their own, so that they delay only each other. */
+    RequestMemory(long bytesMax, BytePool large) {
+        this.large = large;
         this.total = new Usage(bytesMax);
     }
 
@@ -80,6 +85,7 @@ final class RequestMemory {
         private long bytes;
         private long smallBytes;
         private long queuedBytes;
+        private long largeBytes;
 
         private Share(Usage ofAddress) {
             this.ofAddress = ofAddress;
@@ -101,6 +107,24 @@ final class RequestMemory {
             }
             refusedNs = System.nanoTime();
             return false;
+        }
+
+        /** Reserves the whole buffer of a large request, until {@link #removeLarge}; false if it is not available. */
+        boolean tryAddLarge(long size) {
+            if (!large.tryReserve(size)) {
+                largeRefusedNs = System.nanoTime();
+                return false;
+            }
+            largeBytes = size;
+            return true;
+        }
+
+        /** Releases the buffer of a large request; false if there is none. */
+        boolean removeLarge() {
+            long size = largeBytes;
+            largeBytes = 0;
+            large.release(size);
+            return size > 0;
         }
 
         private boolean reserveSmall(long more) {
@@ -153,6 +177,7 @@ final class RequestMemory {
         /** Releases all memory. Idempotent. */
         @Override
         public void close() {
+            removeLarge();
             unqueue();
             remove(bytes);
             usedBySmall.addAndGet(-smallBytes);
@@ -187,6 +212,11 @@ final class RequestMemory {
     /** Whether the limit for all requests or for those from an address was reached within the last two seconds. */
     boolean isShort(Usage ofAddress) {
         return total.isShort() || ofAddress.isShort();
+    }
+
+    /** Whether a large request got no memory within the last two seconds. */
+    boolean isShortForLarge() {
+        return System.nanoTime() - largeRefusedNs < SHORT_NS;
     }
 
     /** Free memory, in bytes; negative while the limit is exceeded. */

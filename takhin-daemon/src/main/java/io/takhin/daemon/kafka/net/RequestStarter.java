@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.KafkaChannel;
@@ -181,6 +182,9 @@ final class RequestStarter {
     }
 
     private CompletableFuture<Reply> handle(Exchange exchange) {
+        if (exchange.oversized.isPresent()) {
+            return CompletableFuture.failedFuture(new RecordTooLargeException(exchange.oversized.get()));
+        }
         var connection = exchange.connection;
         try {
             if (!ProbeIdentity.sent(exchange.context)) {

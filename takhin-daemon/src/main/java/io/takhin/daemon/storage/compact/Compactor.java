@@ -187,7 +187,9 @@ public final class Compactor {
             log.verifier().allowGaps();
             var round =
                     new CleaningRound(cleaner(), log.unified(), candidate.get().excluded(), time.milliseconds());
-            cleanedUpTo.put(log.id(), round.run(candidate.get().plan()));
+            try (var _ = new CleanerBuffers(cleaner(), IO_BUFFER_BYTES, oversized.largestBytes(log.id()))) {
+                cleanedUpTo.put(log.id(), round.run(candidate.get().plan()));
+            }
             save();
         }
         return candidate;

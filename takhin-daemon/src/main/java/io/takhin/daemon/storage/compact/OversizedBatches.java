@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.compact;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.BatchBuffers;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.verify.DecompressedSize;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
@@ -33,8 +35,9 @@ final class OversizedBatches {
      *
      * @param nextSegment lower bound for the base offset of segments that were not read
      * @param found base offsets of segments with oversized batches
+     * @param largestBytes the size of the largest batch that was read
      */
-    private record Scan(long nextSegment, NavigableSet<Long> found) {}
+    private record Scan(long nextSegment, NavigableSet<Long> found, int largestBytes) {}
 
     /**
      * Base offsets of a log's segments that have oversized batches. Excludes the active segment.
@@ -43,20 +46,22 @@ final class OversizedBatches {
      */
     NavigableSet<Long> segments(KafkaPartitionLog log, Runnable beforeBatch) throws IOException {
         var all = log.unified().logSegments();
-        var scan = scans.getOrDefault(log.id(), new Scan(0, new TreeSet<>()));
+        var scan = scans.getOrDefault(log.id(), new Scan(0, new TreeSet<>(), 0));
         var found = new TreeSet<>(scan.found.tailSet(all.getFirst().baseOffset()));
         long next = scan.nextSegment;
+        var largest = new AtomicInteger(scan.largestBytes);
         try {
             for (var segment : all.subList(0, all.size() - 1)) {
                 if (segment.baseOffset() >= next) {
-                    if (hasOversized(segment, beforeBatch)) {
+                    if (hasOversized(segment, beforeBatch, largest)) {
                         found.add(segment.baseOffset());
                     }
                     next = segment.baseOffset() + 1;
                 }
             }
         } finally {
-            scans.put(log.id(), new Scan(next, found));
+            scans.put(log.id(), new Scan(next, found, largest.get()));
+            buffer = ByteBuffer.allocate(0);
         }
         return found;
     }
@@ -67,13 +72,20 @@ final class OversizedBatches {
         return scan == null || scan.found.isEmpty() ? Long.MAX_VALUE : scan.found.first();
     }
 
-    private boolean hasOversized(LogSegment segment, Runnable beforeBatch) throws IOException {
+    /** The size of the largest batch in the segments that {@link #segments} has read, in bytes. */
+    int largestBytes(PartitionId partition) {
+        var scan = scans.get(partition);
+        return scan == null ? 0 : scan.largestBytes;
+    }
+
+    private boolean hasOversized(LogSegment segment, Runnable beforeBatch, AtomicInteger largest) throws IOException {
         for (var batch : segment.log().batches()) {
             beforeBatch.run();
+            largest.accumulateAndGet(batch.sizeInBytes(), Math::max);
             if (batch.compressionType() != CompressionType.NONE) {
                 int size = batch.sizeInBytes();
                 if (buffer.capacity() < size) {
-                    buffer = ByteBuffer.allocate(size);
+                    buffer = BatchBuffers.allocate(size);
                 }
                 segment.log().readInto(buffer.clear().limit(size), batch.position());
                 if (DecompressedSize.exceeds(buffer, decompressedBytesMax)) {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.config;
 
+import io.takhin.common.record.BatchFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -36,7 +37,7 @@ public record StorageOptions(
                 Duration.ofSeconds(15),
                 Duration.ofMinutes(15),
                 16 << 20,
-                32 << 20,
+                BatchFormat.BYTES_MAX,
                 0);
     }
 }

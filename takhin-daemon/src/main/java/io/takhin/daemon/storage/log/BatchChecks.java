@@ -9,6 +9,8 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.storage.verify.DecompressedSize;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
@@ -50,28 +52,60 @@ record BatchChecks(long decompressedBytesMax) {
             if (size > config.maxMessageSize()) {
                 return tooLarge(size, "max.message.bytes", config.maxMessageSize());
             }
+            if (size > BatchFormat.BYTES_MAX) {
+                return reject(
+                        RECORD_TOO_LARGE,
+                        "a batch of " + size + " bytes is larger than " + BatchFormat.BYTES_MAX
+                                + ", the limit for all topics");
+            }
             if (size > config.segmentSize()) {
                 return tooLarge(size, "segment.bytes", config.segmentSize());
             }
             long records = batches.getInt(at + BatchFormat.COUNT);
-            if (records * RECORD_HEAP_BYTES > decompressedBytesMax) {
+            if (records * RECORD_HEAP_BYTES > copiedBytesMax()) {
                 return reject(
                         RECORD_TOO_LARGE,
-                        "a batch of " + records + " records takes more memory than limits.decompressedBatchBytes, "
-                                + decompressedBytesMax);
+                        "a batch of " + records + " records takes more memory than this node has for one batch, "
+                                + copiedBytesMax() + " bytes");
             }
             int compression = batches.getShort(at + BatchFormat.ATTRIBUTES) & BatchFormat.COMPRESSION_MASK;
             if (compression > COMPRESSION_MAX) {
                 return reject(UNSUPPORTED_FORMAT, "unknown compression type " + compression);
             }
-            if (DecompressedSize.exceeds(batches.slice(at, (int) size), decompressedBytesMax)) {
-                return reject(
-                        RECORD_TOO_LARGE,
-                        "a batch decompresses to more than limits.decompressedBatchBytes, " + decompressedBytesMax);
+            var tooLarge =
+                    decompressedProblem(batches.slice(at, (int) size), CompressionType.forId(compression), config);
+            if (tooLarge.isPresent()) {
+                return tooLarge;
             }
             at += (int) size;
         }
         return Optional.empty();
+    }
+
+    private Optional<Rejection> decompressedProblem(ByteBuffer batch, CompressionType source, LogConfig config) {
+        if (DecompressedSize.exceeds(batch, decompressedBytesMax)) {
+            return reject(
+                    RECORD_TOO_LARGE,
+                    "a batch decompresses to more than limits.decompressedBatchBytes, " + decompressedBytesMax
+                            + (source == CompressionType.SNAPPY
+                                    ? ", or has a Snappy block of more than " + DecompressedSize.COPIED_BYTES_MAX
+                                    : ""));
+        }
+        boolean recompressed = BrokerCompressionType.targetCompression(config.compression, source)
+                        .type()
+                != source;
+        return recompressed
+                        && (batch.remaining() > copiedBytesMax() || DecompressedSize.exceeds(batch, copiedBytesMax()))
+                ? reject(
+                        RECORD_TOO_LARGE,
+                        "a batch with more than " + copiedBytesMax()
+                                + " bytes of records must have the topic's compression.type")
+                : Optional.empty();
+    }
+
+    /** The limit where the records are not streamed, but held on the heap. */
+    private long copiedBytesMax() {
+        return Math.min(decompressedBytesMax, DecompressedSize.COPIED_BYTES_MAX);
     }
 
     private static Optional<Rejection> tooLarge(long size, String config, int bytesMax) {

@@ -1,9 +1,9 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.common.record.BatchBuffers;
 import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.storage.segment.ReleasableSegment;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -63,7 +63,7 @@ final class TimestampLookup {
 
     private static OffsetAt firstIn(
             LogSegment segment, FileChannelRecordBatch batch, long timestampMs, long startOffset) throws IOException {
-        var bytes = ByteBuffer.allocate(batch.sizeInBytes());
+        var bytes = BatchBuffers.allocate(batch.sizeInBytes());
         segment.log().readInto(bytes, batch.position());
         var loaded = (DefaultRecordBatch)
                 MemoryRecords.readableRecords(bytes).batches().iterator().next();

@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.verify;
 
 import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.memory.MemoryShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,6 +16,12 @@ import org.apache.kafka.common.utils.BufferSupplier;
  * bound without decompressing. Only if it exceeds the limit is the batch decompressed, up to the limit.
  */
 public final class DecompressedSize {
+    /**
+     * Maximum size of records that are on the heap in up to three copies: those that are recompressed, and a block of
+     * Snappy, which is decompressed at once.
+     */
+    public static final long COPIED_BYTES_MAX =
+            Math.min(32 << 20, MemoryShare.COMPACTION.of(Runtime.getRuntime().maxMemory()) / 3);
 
     /** Maximum compression ratios. The longest match takes 2 bits in Deflate and 3 bytes in Snappy. */
     private static final int GZIP_RATIO_MAX = 1032;
@@ -71,7 +78,7 @@ public final class DecompressedSize {
 
     /**
      * The sum of the declared sizes of all blocks. The format of snappy-java has a header and length-prefixed blocks;
-     * plain Snappy is a single block. {@link Long#MAX_VALUE} if a declared size is impossible.
+     * plain Snappy is a single block. {@link Long#MAX_VALUE} if a declared size is impossible or too large.
      */
     private static long snappy(ByteBuffer records) {
         if (records.remaining() < SNAPPY_JAVA_HEADER || records.getLong(0) != SNAPPY_JAVA_MAGIC) {
@@ -99,7 +106,7 @@ public final class DecompressedSize {
             byte next = records.get(start + n);
             length |= (long) (next & 0x7F) << (7 * n);
             if (next >= 0) {
-                return length <= (long) size * SNAPPY_RATIO_MAX ? length : Long.MAX_VALUE;
+                return length <= Math.min((long) size * SNAPPY_RATIO_MAX, COPIED_BYTES_MAX) ? length : Long.MAX_VALUE;
             }
         }
         return size == 0 ? 0 : Long.MAX_VALUE;

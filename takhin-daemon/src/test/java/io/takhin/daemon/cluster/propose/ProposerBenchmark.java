@@ -36,7 +36,12 @@ public class ProposerBenchmark extends PathBenchmark {
     @Setup
     public void start() {
         proposer = new Proposer(
-                "benchmark", ProposerBenchmark::applied, () -> false, () -> FeatureLevel.NEWEST, Clock.systemUTC());
+                "benchmark",
+                ProposerBenchmark::applied,
+                new LargeEntries(ProposerBenchmark::applied)::submit,
+                () -> false,
+                () -> FeatureLevel.NEWEST,
+                Clock.systemUTC());
     }
 
     @TearDown

@@ -69,8 +69,13 @@ class ProposerTest {
 
     private final HeldSubmitter submitter = new HeldSubmitter();
     private final AtomicBoolean elected = new AtomicBoolean();
-    private final Proposer proposer =
-            new Proposer("test", submitter, elected::get, () -> FeatureLevel.NEWEST, Clock.systemUTC());
+    private final Proposer proposer = new Proposer(
+            "test",
+            submitter,
+            new LargeEntries(submitter)::submit,
+            elected::get,
+            () -> FeatureLevel.NEWEST,
+            Clock.systemUTC());
 
     @AfterEach
     void end() {

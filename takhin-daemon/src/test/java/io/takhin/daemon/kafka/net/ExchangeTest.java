@@ -3,6 +3,7 @@ package io.takhin.daemon.kafka.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.net.BytePool;
 import io.takhin.daemon.kafka.TestContexts;
 import io.takhin.daemon.kafka.api.Reply;
 import java.net.InetAddress;
@@ -17,7 +18,7 @@ class ExchangeTest {
 
     private static final int MEMORY_BYTES = 1 << 20;
 
-    private final RequestMemory memory = new RequestMemory(MEMORY_BYTES);
+    private final RequestMemory memory = new RequestMemory(MEMORY_BYTES, new BytePool("large", 1 << 20));
 
     private Exchange exchange(boolean holdsFrame) throws Exception {
         var slot = new ConnectionLimits(2, 2, 2, memory)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.net.BytePool;
 import org.junit.jupiter.api.Test;
 
 class RequestMemoryTest {
@@ -11,7 +12,7 @@ class RequestMemoryTest {
     private static final int BYTES_MAX = 80 << 20;
     private static final int MIB = 1 << 20;
 
-    private final RequestMemory memory = new RequestMemory(BYTES_MAX);
+    private final RequestMemory memory = new RequestMemory(BYTES_MAX, new BytePool("large", 1 << 20));
     private final RequestMemory.Usage one = memory.ofAddress();
     private final RequestMemory.Usage other = memory.ofAddress();
 

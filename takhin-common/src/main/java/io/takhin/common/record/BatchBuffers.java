@@ -1,0 +1,26 @@
+package io.takhin.common.record;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Allocates buffers for record batches. Large ones are outside the heap, which a few of them would fill. */
+public final class BatchBuffers {
+    private BatchBuffers() {}
+
+    /**
+     * An empty buffer of this capacity, which may have no array. The garbage collector frees it.
+     *
+     * @throws IOException if other large buffers take all memory; the caller can try again later
+     */
+    public static ByteBuffer allocate(int bytes) throws IOException {
+        if (bytes <= BatchFormat.LARGE_BYTES) {
+            return ByteBuffer.allocate(bytes);
+        }
+        try {
+            return ByteBuffer.allocateDirect(bytes);
+        } catch (OutOfMemoryError e) {
+            // Only the JDK's limit on direct buffers is reached. The heap is not affected.
+            throw new IOException("no memory for a batch of " + bytes + " bytes at the moment", e);
+        }
+    }
+}
