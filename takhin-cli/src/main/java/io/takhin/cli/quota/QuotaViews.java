@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Views of quotas. */
-final class QuotaViews {
+public final class QuotaViews {
 
     private static final Table<Quota> TABLE = new Table<Quota>()
             .left("USER", quota -> text(quota.user()))
@@ -41,7 +41,8 @@ final class QuotaViews {
         return name == null ? "" : name;
     }
 
-    private static String clients(Quota quota) {
+    /** Whom a quota is for, such as {@code user shop, client web}. */
+    public static String clients(Quota quota) {
         var parts = new ArrayList<String>();
         if (quota.user() != null) {
             parts.add("user " + quota.user());
@@ -55,7 +56,8 @@ final class QuotaViews {
         return String.join(", ", parts);
     }
 
-    private static String limits(Quota quota) {
+    /** The limits of a quota as {@code NAME=VALUE}, separated by spaces. */
+    public static String limits(Quota quota) {
         return new TreeMap<>(quota.limits())
                 .entrySet().stream()
                         .map(limit -> limit.getKey() + "=" + value(limit.getKey(), limit.getValue()))

@@ -12,9 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.Gatherers;
 
-/** Plans the change of the access control list, which takes a single request. */
+/** Plans the change of the access control list, which takes a single request unless it is very large. */
 record AclPlanner(AdminClient client, Duration timeout, Plan plan) {
+    /** Even with the longest names, these fit into a request. */
+    private static final int REQUEST_ACLS_MAX = 1000;
 
     /** Adds the steps to this list. */
     void plan(List<ClusterState.AclEntry> entries) {
@@ -30,6 +33,16 @@ record AclPlanner(AdminClient client, Duration timeout, Plan plan) {
         if (added.isEmpty() && removed.isEmpty()) {
             return;
         }
+        if (added.size() + removed.size() <= REQUEST_ACLS_MAX) {
+            addStep(added, removed);
+            return;
+        }
+        // Removals come last, because they may revoke the permission for the other steps.
+        added.stream().gather(Gatherers.windowFixed(REQUEST_ACLS_MAX)).forEach(some -> addStep(some, List.of()));
+        removed.stream().gather(Gatherers.windowFixed(REQUEST_ACLS_MAX)).forEach(some -> addStep(List.of(), some));
+    }
+
+    private void addStep(List<Acl> added, List<Acl> removed) {
         var changes = new ArrayList<Change>();
         added.forEach(acl -> changes.add(new Change(Action.CREATE, Kind.ACL, acl.text(), "")));
         removed.forEach(acl -> changes.add(new Change(Action.DELETE, Kind.ACL, acl.text(), "")));

@@ -23,25 +23,26 @@ public record ApplyCommand(Clients clients) implements Command {
     private static final Option<String> FILE = Option.required(
             "-f, --file", "FILE", "the desired state, in YAML or JSON; - for standard input", Values::text);
     private static final Option<Boolean> PRUNE =
-            Option.flag("--prune", "delete topics, users and ACLs and reset configs that are not in the file");
+            Option.flag("--prune", "delete topics, users, ACLs and quotas and reset configs that are not in the file");
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "print the plan and let the cluster check it without changing anything");
 
     @Override
     public Description description() {
         return Description.of("apply", "change the cluster to the state in a file")
-                .details("Creates missing topics, users and ACLs, adds partitions, and sets configs, passwords and"
-                        + " permissions. Applying a file again changes nothing. \"takhin export\" writes such a file,"
-                        + " and the output of \"takhin topic list -o yaml\" is one as well:")
+                .details("Creates missing topics, users, ACLs and quotas, adds partitions, and sets configs, passwords"
+                        + " and permissions. Applying a file again changes nothing. \"takhin export\" writes such"
+                        + " a file, and the output of \"takhin topic list -o yaml\" is one as well:")
                 .details("topics: [{name: orders, partitions: 12, configs: {retention.ms: 86400000}}]")
                 .details("users: [{name: shop, passwordFile: shop.password}]")
                 .details("acls: [{principal: \"User:shop\", operation: write, name: orders}]")
+                .details("quotas: [{user: shop, limits: {producer_byte_rate: 1048576}}]")
                 .details("Passwords are never in the file: passwordFile names a file, relative to this one, and"
                         + " passwordVariable an environment variable.")
                 .details("The cluster checks all changes before the first one is made. What can't be changed, such as"
                         + " fewer partitions, is a conflict: exit 4, nothing is changed. Whatever is not in the file is"
                         + " listed but kept, unless --prune is given, which asks for confirmation. A file without"
-                        + " topics, users or acls does not change any of them.")
+                        + " topics, users, acls or quotas does not change any of them.")
                 .options(FILE, PRUNE, DRY_RUN)
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin export > cluster.yaml", "save the current state")
@@ -77,6 +78,9 @@ public record ApplyCommand(Clients clients) implements Command {
         if (wanted.users() != null) {
             var directory = StateFile.directory(invocation.get(FILE));
             new UserPlanner(client, timeout, directory, invocation.console().env(), plan).plan(wanted.users());
+        }
+        if (wanted.quotas() != null) {
+            new QuotaPlanner(client, timeout, plan).plan(wanted.quotas());
         }
         if (wanted.acls() != null) {
             new AclPlanner(client, timeout, plan).plan(wanted.acls());

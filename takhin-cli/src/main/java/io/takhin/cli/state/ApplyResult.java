@@ -34,7 +34,9 @@ public record ApplyResult(
         /** A user. */
         USER,
         /** An entry of the access control list. */
-        ACL
+        ACL,
+        /** A quota. */
+        QUOTA
     }
 
     @Doc("A change.")
@@ -42,7 +44,7 @@ public record ApplyResult(
             @Doc("Its kind.") Action action,
             @Doc("The kind of resource.") Kind kind,
 
-            @Doc("The name of the topic or user, or the ACL as text.")
+            @Doc("The name of the topic or user, the ACL as text, or whom the quota is for.")
             String name,
 
             @Doc("Description of the change; may be empty.") String detail) {

@@ -1,5 +1,6 @@
 package io.takhin.cli.state;
 
+import io.takhin.common.admin.security.Quota;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -13,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The desired state of a cluster. The output of {@code topic list}, {@code user list} and {@code acl list} with
- * {@code -o yaml} has this form as well. Null members are not changed.
+ * The desired state of a cluster. The output of {@code topic list}, {@code user list}, {@code acl list} and
+ * {@code quota list} with {@code -o yaml} has this form as well. Null members are not changed.
  */
 @Doc("The desired state of a cluster.")
 public record ClusterState(
@@ -28,7 +29,10 @@ public record ClusterState(
         List<User> users,
 
         @Doc("The access control list; if omitted, apply does not touch it.") @Nullable
-        List<AclEntry> acls) {
+        List<AclEntry> acls,
+
+        @Doc("The quotas; if omitted, apply does not touch them.") @Nullable
+        List<Quota> quotas) {
 
     @Doc("A topic.")
     public record Topic(

@@ -14,6 +14,7 @@ import io.takhin.cli.topic.TopicReader;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.security.AclList;
+import io.takhin.common.admin.security.QuotaList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserList;
 import io.takhin.common.admin.topic.TopicList;
@@ -35,13 +36,15 @@ public record ExportCommand(Clients clients) implements Command {
         /** Users without passwords. */
         USERS,
         /** The access control list. */
-        ACLS
+        ACLS,
+        /** The quotas of clients. */
+        QUOTAS
     }
 
     private static final Option<List<Part>> ONLY = Option.value(
                     "--only",
                     "PART,...",
-                    "print only these parts: topics, users, acls",
+                    "print only these parts: topics, users, acls, quotas",
                     ExportCommand::parts,
                     List.of(Part.values()))
             .completing(new Completes.Words(Values.names(Part.class)));
@@ -51,10 +54,10 @@ public record ExportCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("export", "print the state of the cluster for apply")
-                .details("Prints all topics with partitions, replication factor and configs, all users and all ACLs as"
-                        + " YAML, or as JSON with -o json. Passwords are not included: to create the users in another"
-                        + " cluster, add passwordFile or passwordVariable, see takhin apply. Records are not included;"
-                        + " \"takhin snapshot save\" saves them.")
+                .details("Prints all topics with partitions, replication factor and configs, all users, ACLs and quotas"
+                        + " as YAML, or as JSON with -o json. Passwords are not included: to create the users in"
+                        + " another cluster, add passwordFile or passwordVariable, see takhin apply. Records are"
+                        + " not included; \"takhin snapshot save\" saves them.")
                 .options(ONLY)
                 .example("takhin export > cluster.yaml", "edit the file, then run takhin apply -f cluster.yaml")
                 .output(ClusterState.class)
@@ -70,7 +73,11 @@ public record ExportCommand(Clients clients) implements Command {
                     null,
                     parts.contains(Part.TOPICS) ? topics(client, timeout) : null,
                     parts.contains(Part.USERS) ? users(client, timeout) : null,
-                    parts.contains(Part.ACLS) ? acls(client, timeout) : null);
+                    parts.contains(Part.ACLS) ? acls(client, timeout) : null,
+                    parts.contains(Part.QUOTAS)
+                            ? client.call(SecurityMethods.QUOTA_LIST, new QuotaList.Request(), timeout)
+                                    .quotas()
+                            : null);
             var form = invocation.globals().output();
             if (form == OutputForm.TABLE || form == OutputForm.WIDE) {
                 invocation.console().out().write(Documents.yaml(state));

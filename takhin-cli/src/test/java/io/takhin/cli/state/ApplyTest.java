@@ -10,6 +10,9 @@ import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.Replies;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.AclList;
+import io.takhin.common.admin.security.Quota;
+import io.takhin.common.admin.security.QuotaAlter;
+import io.takhin.common.admin.security.QuotaList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserDelete;
 import io.takhin.common.admin.security.UserList;
@@ -21,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +71,44 @@ class ApplyTest {
         // Then
         assertEquals(exit, code.code(), cli.err());
         assertTrue(cli.err().contains(problem), cli.err());
+    }
+
+    @Test
+    void exportsAndAppliesQuotas() {
+        // Given
+        var ofShop =
+                new Quota("shop", null, null, Map.of("producer_byte_rate", 104_857_600.0, "request_percentage", 0.5));
+        var ofHost = new Quota(null, null, "::1", Map.of("connection_creation_rate", 10.0));
+        var client = cluster()
+                .answer(SecurityMethods.QUOTA_LIST, new QuotaList.Reply(List.of(ofShop, ofHost)))
+                .answer(SecurityMethods.QUOTA_ALTER, new QuotaAlter.Reply(ofShop, Change.CHANGED, false));
+        var exported = new CliRun(client);
+        assertEquals(ExitCode.OK, exported.run("export", "--only", "quotas"), exported.err());
+        var same = new CliRun(client).in(exported.out().replace("::1", "0::1"));
+        var other = new CliRun(client)
+                .in("quotas: [{user: shop, limits: {producer_byte_rate: 1024}}, {clientId: '*', limits:"
+                        + " {request_percentage: 5}}]");
+
+        // When
+        var sameCode = same.run("apply", "-f", "-", "--prune");
+        var otherCode = other.run("apply", "-f", "-", "--prune", "--yes");
+
+        // Then
+        assertEquals(List.of(ExitCode.OK, ExitCode.OK), List.of(sameCode, otherCode), same.err() + other.err());
+        assertEquals("unchanged: the cluster already has this state\n", same.out());
+        assertEquals(
+                List.of(
+                        new QuotaAlter.Request(
+                                new Quota("shop", null, null, Map.of("producer_byte_rate", 1024.0)),
+                                List.of("request_percentage"),
+                                false),
+                        new QuotaAlter.Request(
+                                new Quota(null, "*", null, Map.of("request_percentage", 5.0)), List.of(), false),
+                        new QuotaAlter.Request(
+                                new Quota(null, null, "::1", Map.of()), List.of("connection_creation_rate"), false)),
+                client.requests().stream()
+                        .filter(request -> request instanceof QuotaAlter.Request alter && !alter.dryRun())
+                        .toList());
     }
 
     /** A cluster with the superuser ops and one ACL. */

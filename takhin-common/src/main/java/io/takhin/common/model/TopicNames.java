@@ -57,4 +57,9 @@ public final class TopicNames {
                 || c == '_'
                 || c == '-';
     }
+
+    /** Whether a topic with this name would keep the topic of a coordinator from being created. */
+    public static boolean collidesWithInternal(String name) {
+        return !isInternal(name) && isInternal(collisionKey(name));
+    }
 }

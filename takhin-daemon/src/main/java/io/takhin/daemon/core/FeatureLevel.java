@@ -33,6 +33,11 @@ public final class FeatureLevel {
     /** The first level at which an entry that is too large for the Raft log is replicated in parts. */
     public static final int ENTRIES_IN_PARTS = 6;
 
+    /**
+     * The first level with room for more ACLs and configs, and at which no topic can take the name of a coordinator's.
+     */
+    public static final int WIDER_LIMITS = 6;
+
     private FeatureLevel() {}
 
     /**

@@ -43,7 +43,7 @@ record MetadataChange<T>(
                                 "a single node without consensus supports only 1 replica, not " + replicas)
                         : checked(rules, topic.configs(), command),
                 (_, after) -> after.topic(id).orElseThrow(),
-                true);
+                !PartitionCapacity.isReserved(topic.name(), partitions));
     }
 
     static MetadataChange<TopicState> addPartitions(String topic, NewPartitions wanted) {

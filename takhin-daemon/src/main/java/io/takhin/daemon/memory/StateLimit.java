@@ -42,6 +42,8 @@ public final class StateLimit {
     /** How long unused state is kept while there is much. Longer than clients retry, and than most transactions. */
     private static final Duration EARLY_EXPIRY = Duration.ofMinutes(15);
 
+    private static final Duration EXPIRY_MIN = Duration.ofMinutes(5);
+
     /** Loads are tried again every minute; later, another node is responsible. */
     private static final long NOT_LOADED_NANOS = TimeUnit.MINUTES.toNanos(3);
 
@@ -110,6 +112,17 @@ public final class StateLimit {
      */
     public Duration expiry(Duration usual) {
         return isHalfUsed() && usual.compareTo(EARLY_EXPIRY) > 0 ? EARLY_EXPIRY : usual;
+    }
+
+    /**
+     * Like {@link #expiry}, but the time falls further as the usage nears the level at which new owners are refused. So
+     * the longest idle ones go first, and new ones are refused only if all were active within the last five minutes.
+     */
+    public Duration slidingExpiry(Duration usual) {
+        double percent = (double) usedBytes.getAsLong() * PERCENT / Math.max(1, bytesMax());
+        double left = Math.clamp((WARN_PERCENT - percent) / (WARN_PERCENT - ANY_OWNER_PERCENT), 0, 1);
+        var shortened = Duration.ofMillis(Math.max(EXPIRY_MIN.toMillis(), (long) (EARLY_EXPIRY.toMillis() * left)));
+        return isHalfUsed() && usual.compareTo(shortened) > 0 ? shortened : usual;
     }
 
     /** Whether the state exceeds its limit so far that no more can be loaded without danger for the node. */

@@ -18,7 +18,7 @@ import net.openhft.chronicle.map.ChronicleMapBuilder;
 final class MapFile {
 
     /**
-     * Maximum size of a value. {@link io.takhin.daemon.core.metadata.MetadataMachine#CONFIG_CHARS_MAX} keeps topics
+     * Maximum size of a value. {@link io.takhin.daemon.core.metadata.MetadataMachine#CONFIG_BYTES_MAX} keeps topics
      * below it.
      */
     static final int VALUE_BYTES_MAX = 128 << 10;

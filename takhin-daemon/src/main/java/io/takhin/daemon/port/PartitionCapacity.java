@@ -1,5 +1,6 @@
 package io.takhin.daemon.port;
 
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -60,5 +61,13 @@ public record PartitionCapacity(int partitionsMax, String setting) {
                                         + " can host only " + partitionsMax + ": " + setting
                                 : "node " + nodeId + " would have " + partitions + " partitions, and can host only "
                                         + partitionsMax + ": " + setting));
+    }
+
+    /**
+     * Whether a new topic is created even if a node has no capacity left: that of a coordinator with a usual number of
+     * partitions, without which no consumer group or transaction works.
+     */
+    public static boolean isReserved(String topic, int partitions) {
+        return TopicNames.isInternal(topic) && partitions <= 200;
     }
 }

@@ -126,7 +126,7 @@ public final class FakeBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions options) {
-        var outcome = SecurityMachine.decide(image.security(), change, "c2VjcmV0");
+        var outcome = SecurityMachine.decide(image.security(), change, "c2VjcmV0", FeatureLevel.NEWEST);
         if (!options.dryRun() && outcome instanceof Outcome.Done<SecurityState>) {
             apply(new MetadataCommand.ChangeSecurity(change, "c2VjcmV0"));
         }

@@ -29,15 +29,8 @@ final class KafkaTool {
             throws IOException, InterruptedException {
         var out = Files.createTempFile(directory, "out", ".txt");
         var in = Files.writeString(Files.createTempFile(directory, "in", ".txt"), input);
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path") + File.pathSeparator + JARS,
-                tool,
-                "--bootstrap-server",
-                bootstrap));
+        var command = java();
+        command.addAll(List.of(tool, "--bootstrap-server", bootstrap));
         command.addAll(List.of(words));
         var process = new ProcessBuilder(command)
                 .redirectInput(in.toFile())
@@ -46,5 +39,15 @@ final class KafkaTool {
                 .start();
         assertTrue(process.waitFor(TOOL_SECONDS, TimeUnit.SECONDS), tool + " hangs");
         return new Ended(process.exitValue(), Files.readString(out, StandardCharsets.UTF_8));
+    }
+
+    /** The start of a command line that runs a class of Kafka. */
+    static List<String> java() {
+        return new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path") + File.pathSeparator + JARS));
     }
 }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.core.FeatureLevel;
@@ -243,6 +245,31 @@ class DataGroupTest {
         assertArrayEquals(bytes("leader"), bytes("follower"));
         assertEquals(
                 Outcome.done(new Appended(1, 2, -1, 0, true)), append(follower, 5, Records.idempotent(7, 0, 1, "two")));
+    }
+
+    @Test
+    void copiesABatchThatExceedsAMessage() throws IOException {
+        // Given
+        var leader = replica("leader");
+        var follower = replica("follower");
+        place(leader, 1);
+        append(leader, 2, Records.batchAt(5, "one"));
+        append(leader, 3, Records.batchAt(5, "x".repeat(LargeBatch.MESSAGE_BYTES_MAX)));
+        append(leader, 4, Records.batchAt(5, "three"));
+
+        // When
+        follower.install(
+                4,
+                leader.capture().body(),
+                query -> {
+                    var answer = leader.answer(ByteBuffer.wrap(query));
+                    assertTrue(answer.length <= LargeBatch.MESSAGE_BYTES_MAX);
+                    return answer;
+                },
+                0);
+
+        // Then
+        assertArrayEquals(bytes("leader"), bytes("follower"));
     }
 
     @Test

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.net.BytePool;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -100,5 +103,22 @@ class StateLimitTest {
 
         // Then
         assertEquals(new BytePool.Usage("group-state", 0, 1000, 2), limit.usage());
+    }
+
+    @Test
+    void idleStateExpiresSoonerTheFullerTheLimitIs() {
+        // Given
+        var inUse = new AtomicLong();
+        var sliding = new StateLimit("transaction-state", 1000);
+        sliding.count(inUse::get, () -> 1);
+
+        // When
+        var minutes = Stream.of(500, 550, 650, 700, 2000).map(bytes -> {
+            inUse.set(bytes);
+            return sliding.slidingExpiry(Duration.ofDays(1)).toMinutes();
+        });
+
+        // Then
+        assertEquals(List.of(1440L, 15L, 7L, 5L, 5L), minutes.toList());
     }
 }

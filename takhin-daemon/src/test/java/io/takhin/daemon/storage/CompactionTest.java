@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.Isolation;
@@ -96,6 +97,28 @@ class CompactionTest {
         assertEquals(kept, read);
         assertEquals("59=later19", valuesFrom(log, 0).getLast());
         assertFalse(valuesFrom(log, 0).contains("38=value38"));
+    }
+
+    @Test
+    void compactsLargeBatches() throws Exception {
+        // Given
+        var log = store.log(store.create(
+                "large",
+                1,
+                Map.of("cleanup.policy", "compact", "max.message.bytes", "10000000", "segment.bytes", "10000000")));
+        var value = "x".repeat(BatchFormat.LARGE_BYTES);
+        for (var key : List.of("a", "a", "b", "c")) {
+            append(log, keyed(store.time.milliseconds(), key, value));
+        }
+
+        // When
+        store.store().maintenance().compact();
+
+        // Then
+        assertEquals(3, log.sizeBytes() / BatchFormat.LARGE_BYTES);
+        assertEquals(
+                List.of("1=", "2=", "3="),
+                valuesFrom(log, 0).stream().map(each -> each.replace(value, "")).toList());
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.takhin.common.admin.security;
 
 import io.takhin.common.json.Doc;
+import java.util.Collections;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 @Doc("Limits on what clients can use of each node. Of the quotas of a client the most specific one applies.")
@@ -25,6 +27,6 @@ public record Quota(
 
     /** Copies the map. */
     public Quota {
-        limits = Map.copyOf(limits);
+        limits = Collections.unmodifiableSortedMap(new TreeMap<>(limits));
     }
 }

@@ -105,7 +105,7 @@ public final class TopicChanges {
         var command = new MetadataCommand.CreateTopic(
                 id, topic.name(), partitions, wanted, topic.configs(), clock.millis(), topic.assignment());
         return grow(
-                partitions,
+                PartitionCapacity.isReserved(topic.name(), partitions) ? 0 : partitions,
                 wanted,
                 () -> withGroups(wanted, how)
                         .thenCompose(whenDone(_ -> run(
@@ -119,7 +119,7 @@ public final class TopicChanges {
     private <T> CompletableFuture<Outcome<T>> grow(
             int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
         return space.refusal()
-                .or(() -> capacity.refusal(partitions, replicas))
+                .or(() -> partitions == 0 ? Optional.empty() : capacity.refusal(partitions, replicas))
                 .map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
                 .orElseGet(request);
     }

@@ -5,6 +5,8 @@ import static io.takhin.daemon.core.Rejection.Reason.INVALID_CONFIG;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_REQUEST;
 import static io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
 
+import io.takhin.common.config.Limit;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand.AdvanceChange;
 import io.takhin.daemon.core.metadata.MetadataCommand.AlterNodeConfigs;
 import io.takhin.daemon.core.metadata.MetadataCommand.DrainNode;
@@ -18,7 +20,13 @@ import java.util.function.UnaryOperator;
 final class ControlMachine {
 
     /** Maximum total length of configs set at run time, names and values. */
-    private static final int CONFIG_CHARS_MAX = 4096;
+    @Limit(
+            of = "Configs of all nodes and consumer groups that were set at run time, in characters",
+            value = "refused with INVALID_CONFIG")
+    private static final int CONFIG_CHARS_MAX = 500_000;
+
+    /** The limit below {@link FeatureLevel#WIDER_LIMITS}. */
+    private static final int FORMER_CONFIG_CHARS_MAX = 4096;
 
     private ControlMachine() {}
 
@@ -101,7 +109,8 @@ final class ControlMachine {
         return changed(control, now -> now.heldUntil(untilMs));
     }
 
-    static Decision alterConfigs(ClusterControl control, AlterNodeConfigs alter) {
+    static Decision alterConfigs(ClusterControl control, AlterNodeConfigs alter, int featureLevel) {
+        int charsMax = featureLevel >= FeatureLevel.WIDER_LIMITS ? CONFIG_CHARS_MAX : FORMER_CONFIG_CHARS_MAX;
         var both = alter.remove().stream().filter(alter.set()::containsKey).findFirst();
         if (both.isPresent()) {
             return Decision.reject(INVALID_REQUEST, "config " + both.get() + " is both set and removed");
@@ -115,11 +124,11 @@ final class ControlMachine {
                 .mapToLong(config ->
                         config.getKey().length() + (long) config.getValue().length())
                 .sum();
-        return chars > CONFIG_CHARS_MAX
+        return chars > charsMax
                 ? Decision.reject(
                         INVALID_CONFIG,
-                        "the configs of nodes and consumer groups have at most " + CONFIG_CHARS_MAX
-                                + " characters, not " + chars)
+                        "the configs of nodes and consumer groups have at most " + charsMax + " characters, not "
+                                + chars)
                 : changed(control, _ -> next);
     }
 

@@ -45,6 +45,7 @@ import io.takhin.daemon.core.metadata.MetadataEvent.TopicCreated;
 import io.takhin.daemon.core.metadata.MetadataEvent.TopicDeleted;
 import io.takhin.daemon.core.security.SecurityMachine;
 import io.takhin.daemon.core.security.SecurityState;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,10 +67,11 @@ public final class MetadataMachine {
     public static final int PRODUCER_IDS_MAX = 1_000_000;
 
     /** Maximum total length of a topic's configs, names and values, which limits the size of entries in stores. */
-    @Limit(
-            of = "Names and values of the configs of a topic together, in characters",
-            value = "refused with INVALID_CONFIG")
-    public static final int CONFIG_CHARS_MAX = 16_384;
+    @Limit(of = "Names and values of the configs of a topic together", value = "refused with INVALID_CONFIG")
+    public static final int CONFIG_BYTES_MAX = 48 << 10;
+
+    /** The limit below {@link FeatureLevel#WIDER_LIMITS}, in characters of up to three bytes. */
+    public static final int CONFIG_CHARS_MAX = CONFIG_BYTES_MAX / 3;
 
     private MetadataMachine() {}
 
@@ -91,8 +93,8 @@ public final class MetadataMachine {
             case CreateTopic create -> create(image, create);
             case DeleteTopic(var id) -> ofTopic(image, id, topic -> Decision.accept(new TopicDeleted(id)));
             case AddPartitions add -> ofStableTopic(image, add.id(), topic -> addPartitions(image, topic, add));
-            case AlterConfigs alter -> ofStableTopic(image, alter.id(), topic -> alterConfigs(topic, alter));
-            case AlterNodeConfigs alter -> ControlMachine.alterConfigs(image.control(), alter);
+            case AlterConfigs alter -> ofStableTopic(image, alter.id(), topic -> alterConfigs(image, topic, alter));
+            case AlterNodeConfigs alter -> ControlMachine.alterConfigs(image.control(), alter, image.featureLevel());
             case AllocateProducerIds(var count) -> allocate(image, count);
             case StartChange start -> ControlMachine.start(image, start);
             case AdvanceChange advance -> ControlMachine.advance(image.control(), advance);
@@ -140,7 +142,10 @@ public final class MetadataMachine {
         if (image.topic(create.name()).isPresent()) {
             return Decision.reject(TOPIC_EXISTS, "topic " + create.name() + " exists");
         }
-        var colliding = image.colliding(create.name());
+        var colliding =
+                image.featureLevel() >= FeatureLevel.WIDER_LIMITS && TopicNames.collidesWithInternal(create.name())
+                        ? Optional.of(TopicNames.collisionKey(create.name()))
+                        : image.colliding(create.name());
         if (colliding.isPresent()) {
             return Decision.reject(
                     INVALID_TOPIC,
@@ -157,7 +162,7 @@ public final class MetadataMachine {
                     INVALID_REPLICATION_FACTOR,
                     "the replication factor is at least 1, not " + create.replicationFactor());
         }
-        var tooLong = tooLong(create.configs());
+        var tooLong = tooLong(image, create.configs());
         if (tooLong.isPresent()) {
             return Decision.reject(INVALID_CONFIG, tooLong.get());
         }
@@ -201,7 +206,7 @@ public final class MetadataMachine {
                 .orElseGet(() -> Decision.accept(event));
     }
 
-    private static Decision alterConfigs(TopicState topic, AlterConfigs alter) {
+    private static Decision alterConfigs(MetadataImage image, TopicState topic, AlterConfigs alter) {
         var both = alter.remove().stream().filter(alter.set()::containsKey).findFirst();
         if (both.isPresent()) {
             return Decision.reject(INVALID_REQUEST, "config " + both.get() + " is both set and removed");
@@ -209,7 +214,7 @@ public final class MetadataMachine {
         var configs = new TreeMap<>(topic.configs());
         configs.putAll(alter.set());
         alter.remove().forEach(configs::remove);
-        var tooLong = tooLong(configs);
+        var tooLong = tooLong(image, configs);
         if (tooLong.isPresent()) {
             return Decision.reject(INVALID_CONFIG, tooLong.get());
         }
@@ -219,7 +224,8 @@ public final class MetadataMachine {
     }
 
     private static Decision changeSecurity(MetadataImage image, ChangeSecurity command) {
-        return switch (SecurityMachine.decide(image.security(), command.change(), command.secret())) {
+        return switch (SecurityMachine.decide(
+                image.security(), command.change(), command.secret(), image.featureLevel())) {
             case Outcome.Done<SecurityState>(var next) ->
                 next.equals(image.security()) ? Decision.accept() : Decision.accept(new SecurityReplaced(next));
             case Outcome.Rejected<SecurityState>(var rejection) -> new Decision.Rejected(rejection);
@@ -235,7 +241,15 @@ public final class MetadataMachine {
         return Decision.accept(new ProducerIdsAllocated(image.nextProducerId(), count));
     }
 
-    private static Optional<String> tooLong(Map<String, String> configs) {
+    private static Optional<String> tooLong(MetadataImage image, Map<String, String> configs) {
+        if (image.featureLevel() >= FeatureLevel.WIDER_LIMITS) {
+            long bytes = configs.entrySet().stream()
+                    .mapToLong(config -> (config.getKey() + config.getValue()).getBytes(StandardCharsets.UTF_8).length)
+                    .sum();
+            return bytes <= CONFIG_BYTES_MAX
+                    ? Optional.empty()
+                    : Optional.of("a topic's configs have at most " + CONFIG_BYTES_MAX + " bytes, not " + bytes);
+        }
         long chars = TopicState.chars(configs);
         return chars <= CONFIG_CHARS_MAX
                 ? Optional.empty()

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ public record ClientQuota(
 
     /** The name for those without their own quota. */
     public static final String OTHERS = "";
+
+    private static final Pattern ZEROS = Pattern.compile("(?:^|:)0(?::0)+(?::|$)");
 
     private static final Comparator<ClientQuota> ORDER = Comparator.comparing(
                     ClientQuota::user, Comparator.nullsFirst(Comparator.<String>naturalOrder()))
@@ -51,7 +55,23 @@ public record ClientQuota(
 
     /** The quota as admin clients and backups see it. */
     public Quota view() {
-        return new Quota(shown(user), shown(clientId), shown(address), limits);
+        return new Quota(shown(user), shown(clientId), shown(shortAddress()), limits);
+    }
+
+    /** The address as people write it: an IPv6 address without its longest run of zeros (RFC 5952). */
+    public @Nullable String shortAddress() {
+        if (address == null) {
+            return null;
+        }
+        return ZEROS.matcher(address)
+                .results()
+                .reduce((first, next) -> zeros(next) > zeros(first) ? next : first)
+                .map(run -> address.substring(0, run.start()) + "::" + address.substring(run.end()))
+                .orElse(address);
+    }
+
+    private static long zeros(MatchResult run) {
+        return run.group().chars().filter(each -> each == '0').count();
     }
 
     private static @Nullable String shown(@Nullable String name) {

@@ -6,6 +6,7 @@ import static io.takhin.daemon.core.Rejection.Reason.UNKNOWN_USER;
 
 import io.takhin.common.config.Limit;
 import io.takhin.common.security.Acl;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.security.SecurityChange.AddJoinToken;
 import io.takhin.daemon.core.security.SecurityChange.AddToken;
@@ -36,7 +37,10 @@ public final class SecurityMachine {
 
     /** Maximum number of entries in the access control list. */
     @Limit(of = "ACLs", value = "refused")
-    public static final int ACLS_MAX = 10_000;
+    public static final int ACLS_MAX = 50_000;
+
+    /** The limit below {@link FeatureLevel#WIDER_LIMITS}. */
+    private static final int FORMER_ACLS_MAX = 10_000;
 
     /** Maximum number of valid tokens. */
     @Limit(of = "Tokens of the admin RPC", value = "a new one ends one of the user who has the most")
@@ -65,11 +69,13 @@ public final class SecurityMachine {
      *
      * @param secret used if the state has no secret yet
      */
-    public static Outcome<SecurityState> decide(SecurityState state, SecurityChange change, String secret) {
+    public static Outcome<SecurityState> decide(
+            SecurityState state, SecurityChange change, String secret, int featureLevel) {
         var next = switch (change) {
             case AlterUser alter -> alter(state, alter);
             case DeleteUser(var user) -> delete(state, user);
-            case AlterAcls alter -> alter(state, alter);
+            case AlterAcls alter ->
+                alter(state, alter, featureLevel >= FeatureLevel.WIDER_LIMITS ? ACLS_MAX : FORMER_ACLS_MAX);
             case AddToken(var id, var token) -> add(state, id, token);
             case RevokeToken(var id) -> revoke(state, id);
             case InstallAuthority(var authority) -> install(state, authority);
@@ -231,7 +237,7 @@ public final class SecurityMachine {
         return state.withSuperusers(all);
     }
 
-    private static Outcome<SecurityState> alter(SecurityState state, AlterAcls alter) {
+    private static Outcome<SecurityState> alter(SecurityState state, AlterAcls alter, int aclsMax) {
         for (var acl : alter.add()) {
             var problem = problem(acl);
             if (problem.isPresent()) {
@@ -241,9 +247,9 @@ public final class SecurityMachine {
         var all = new TreeSet<>(state.acls());
         all.removeAll(new ArrayList<>(alter.remove()));
         all.addAll(alter.add());
-        return all.size() <= ACLS_MAX
+        return all.size() <= aclsMax
                 ? Outcome.done(state.withAcls(all))
-                : Outcome.reject(INVALID_REQUEST, "a cluster has at most " + ACLS_MAX + " ACLs");
+                : Outcome.reject(INVALID_REQUEST, "a cluster has at most " + aclsMax + " ACLs");
     }
 
     private static Optional<String> problem(Acl acl) {

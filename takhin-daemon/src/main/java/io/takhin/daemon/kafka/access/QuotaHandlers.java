@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
@@ -40,17 +41,30 @@ record QuotaHandlers(Metadata backend) {
     public CompletableFuture<Reply> describe(RequestContext context, DescribeClientQuotasRequest request) {
         var quotas = new HashMap<ClientQuotaEntity, ClientQuotaImage>();
         for (var quota : backend.metadata().security().clientQuotas()) {
-            quotas.put(entity(quota), new ClientQuotaImage(quota.limits()));
+            quotas.put(entity(quota, request.data()), new ClientQuotaImage(quota.limits()));
         }
         return Reply.now(new DescribeClientQuotasResponse(new ClientQuotasImage(quotas).describe(request.data())));
     }
 
-    private static ClientQuotaEntity entity(ClientQuota quota) {
+    private static ClientQuotaEntity entity(ClientQuota quota, DescribeClientQuotasRequestData request) {
         var entity = new HashMap<String, @Nullable String>();
         add(entity, ClientQuotaEntity.USER, quota.user());
         add(entity, ClientQuotaEntity.CLIENT_ID, quota.clientId());
-        add(entity, ClientQuotaEntity.IP, quota.address());
+        add(entity, ClientQuotaEntity.IP, addressAsRequested(quota, request));
         return new ClientQuotaEntity(entity);
+    }
+
+    /** An IPv6 address has many spellings, and a client looks for the one that it has sent. */
+    private static @Nullable String addressAsRequested(ClientQuota quota, DescribeClientQuotasRequestData request) {
+        for (var component : request.components()) {
+            var text = component.match();
+            if (component.entityType().equals(ClientQuotaEntity.IP)
+                    && text != null
+                    && QuotaAddress.names(text, quota)) {
+                return text;
+            }
+        }
+        return quota.shortAddress();
     }
 
     private static void add(Map<String, @Nullable String> entity, String type, @Nullable String name) {

@@ -16,7 +16,11 @@ public final class ClientPattern {
     @Limit(
             of = "Regular expression in a request, in characters with repetitions written out",
             value = "refused with INVALID_REGULAR_EXPRESSION")
-    static final int CHARS_MAX = 10_000;
+    static final int CHARS_MAX = 50_000;
+
+    /** The message for a client whose expression {@link #isTooLarge is too large}. */
+    public static final String TOO_LARGE =
+            "the regular expression has more than " + CHARS_MAX + " characters with its repetitions written out";
 
     /** A class such as \pL has hundreds of ranges. */
     private static final int UNICODE_CLASS_CHARS = 100;

@@ -13,9 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The internal, compacted topic with a coordinator's state. Determines the partition of a key. The topic is created on
@@ -23,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CoordinatorTopic {
 
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTopic.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
     private final Metadata backend;
     private final TopicConfigRules rules;
     private final NewTopic topic;
@@ -87,7 +95,7 @@ public final class CoordinatorTopic {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else {
-                result.complete(acceptExisting(outcome));
+                result.complete(logged(acceptExisting(outcome)));
             }
         });
         return result;
@@ -99,6 +107,21 @@ public final class CoordinatorTopic {
             return state().<Outcome<TopicState>>map(Outcome::done)
                     .orElseGet(
                             () -> Outcome.reject(Rejection.Reason.NOT_READY, "topic " + name() + " is being created"));
+        }
+        return outcome;
+    }
+
+    /** Logs a refusal once a minute, since clients retry without showing it. An election is not worth a warning. */
+    private Outcome<TopicState> logged(Outcome<TopicState> outcome) {
+        long now = System.nanoTime();
+        if (outcome instanceof Outcome.Rejected<TopicState>(var rejection)
+                && rejection.reason() != Rejection.Reason.NOT_READY
+                && now - nextLogNanos.get() >= 0) {
+            nextLogNanos.set(now + LOG_INTERVAL_NANOS);
+            LOG.atWarn()
+                    .addKeyValue("topic", name())
+                    .addKeyValue("reason", rejection.message())
+                    .log("The topic of a coordinator can't be created, so its clients wait");
         }
         return outcome;
     }

@@ -65,7 +65,20 @@ public record FindCoordinatorHandler(Partitions backend, CoordinatorTopic groups
                 .flatMap(status ->
                         Brokers.find(backend.cluster(), status.leader().getAsInt(), listener));
         return node.map(leader -> FindCoordinatorResponse.prepareCoordinatorResponse(Errors.NONE, key, leader))
-                .orElseGet(() -> FindCoordinatorResponse.prepareCoordinatorResponse(error, key, Node.noNode()));
+                .orElseGet(() -> FindCoordinatorResponse.prepareCoordinatorResponse(error, key, Node.noNode())
+                        .setErrorMessage(reason(outcome, topic, listener)));
+    }
+
+    private static String reason(Outcome<TopicState> creation, CoordinatorTopic topic, ListenerName listener) {
+        return switch (creation) {
+            case Outcome.Done<TopicState> _ ->
+                "the partition of topic " + topic.name() + " has no leader with listener " + listener.value()
+                        + " at the moment";
+            case Outcome.Rejected<TopicState>(var rejection) ->
+                "topic " + topic.name() + " can't be created: " + rejection.message();
+            case Outcome.Unknown<TopicState>(var message) ->
+                "topic " + topic.name() + " may not be created yet: " + message;
+        };
     }
 
     private static FindCoordinatorResponse batch(List<Coordinator> found) {

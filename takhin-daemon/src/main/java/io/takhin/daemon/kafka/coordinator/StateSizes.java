@@ -156,7 +156,7 @@ public final class StateSizes {
 
     /** How long unused state is kept now, see {@link StateLimit#expiry}. */
     public Duration expiry(Duration usual) {
-        return limit.expiry(usual);
+        return limit.slidingExpiry(usual);
     }
 
     /** Whether the state is so large that even requests that usually replace state are refused. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -91,7 +92,9 @@ public final class ConsumerGroupHandlers {
                         ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                         (context, request) -> hasTooLargePattern(request)
                                 ? CompletableFuture.completedFuture(
-                                        request.getErrorResponse(0, Errors.INVALID_REGULAR_EXPRESSION.exception()))
+                                        new ConsumerGroupHeartbeatResponse(new ConsumerGroupHeartbeatResponseData()
+                                                .setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code())
+                                                .setErrorMessage(ClientPattern.TOO_LARGE)))
                                 : growth.heartbeat(
                                                 request.data(),
                                                 () -> coordinator.consumerGroupHeartbeat(context, request.data()))

@@ -1,10 +1,10 @@
 package io.takhin.daemon.kafka.net;
 
-import io.takhin.common.config.Limit;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.security.ClientQuota;
+import io.takhin.daemon.core.security.SecurityMachine;
 import io.takhin.daemon.port.security.Caller;
 import io.takhin.daemon.port.security.Quotas;
 import java.net.InetAddress;
@@ -38,12 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientQuotas implements Quotas, AutoCloseable {
 
-    @Limit(
-            of = "Clients whose use is measured separately for quotas, as the number of Kafka's metrics",
-            value = "further ones share the quota of one client id")
-    private static final int METRICS_MAX = 50_000;
-
-    private static final String OTHER_CLIENTS = "<other>";
     private static final double NANOS_PER_PERCENT = 1e7;
 
     private final LongAdder throttledMs = new LongAdder();
@@ -102,7 +96,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         if (active == null) {
             return 0;
         }
-        var client = Client.of(context, active);
+        var client = Client.of(context);
         if (request instanceof FetchRequest fetch) {
             int bytesMax = Math.min(fetch.maxBytes(), client.readBytesMax(active));
             fetch.data().setMaxBytes(bytesMax).setMinBytes(Math.min(fetch.minBytes(), bytesMax));
@@ -134,7 +128,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         if (active == null) {
             return 0;
         }
-        var client = Client.of(context, active);
+        var client = Client.of(context);
         int ms = client.record(active.requests(), threadNs / NANOS_PER_PERCENT);
         if (request instanceof ProduceRequest) {
             ms = Math.max(ms, client.record(active.appends(), requestBytes));
@@ -163,7 +157,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         var active = managers;
         return active == null
                 ? Integer.MAX_VALUE
-                : Math.max(1, Client.of(caller, active).readBytesMax(active));
+                : Math.max(1, Client.of(caller).readBytesMax(active));
     }
 
     private int delay(Caller caller, Function<QuotaManagers, ClientQuotaManager> kind, int bytes) {
@@ -171,7 +165,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         if (active == null) {
             return 0;
         }
-        int ms = Client.of(caller, active).record(kind.apply(active), bytes);
+        int ms = Client.of(caller).record(kind.apply(active), bytes);
         throttled(ms);
         return ms;
     }
@@ -182,7 +176,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         if (active == null || partitions == 0) {
             return;
         }
-        var client = Client.of(caller, active);
+        var client = Client.of(caller);
         try {
             active.mutations().newStrictQuotaFor(client.session, client.id).record(partitions);
         } catch (ThrottlingQuotaExceededException e) {
@@ -206,7 +200,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         if (active == null) {
             return true;
         }
-        var client = Client.of(context, active);
+        var client = Client.of(context);
         try {
             active.mutations().newStrictQuotaFor(client.session, client.id).record(1);
             return true;
@@ -239,18 +233,20 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
     /** A client as the quota managers know it. */
     private record Client(Session session, String id) {
 
-        static Client of(RequestContext context, QuotaManagers managers) {
+        static Client of(RequestContext context) {
             var id = Optional.ofNullable(context.header.clientId()).orElse("");
-            return of(new Session(context.principal, context.clientAddress), id, managers);
+            return of(new Session(context.principal, context.clientAddress), id);
         }
 
-        static Client of(Caller caller, QuotaManagers managers) {
+        static Client of(Caller caller) {
             var principal = SecurityUtils.parseKafkaPrincipal(caller.principal());
-            return of(new Session(principal, caller.address()), CLIENT_ID, managers);
+            return of(new Session(principal, caller.address()), CLIENT_ID);
         }
 
-        private static Client of(Session session, String id, QuotaManagers managers) {
-            return new Client(session, managers.metrics() > METRICS_MAX ? OTHER_CLIENTS : id);
+        /** No quota names an id of more than the longest name, so it is shortened: the sensors keep several copies. */
+        private static Client of(Session session, String id) {
+            int max = SecurityMachine.NAME_CHARS_MAX;
+            return new Client(session, id.length() <= max ? id : id.substring(0, max) + "-" + id.hashCode());
         }
 
         /** The number of bytes that a client may read within the window of its quota. */

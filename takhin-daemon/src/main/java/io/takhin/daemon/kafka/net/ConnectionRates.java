@@ -28,10 +28,12 @@ final class ConnectionRates {
     private static final String OTHERS = "";
 
     private final Metrics metrics;
+    private final RecentSensors recent;
     private final SensorAccess sensors;
     private final Map<String, Double> limits = new ConcurrentHashMap<>();
 
-    ConnectionRates(Metrics metrics) {
+    ConnectionRates(Metrics metrics, RecentSensors recent) {
+        this.recent = recent;
         this.metrics = metrics;
         this.sensors = new SensorAccess(new ReentrantReadWriteLock(), metrics);
     }
@@ -54,6 +56,7 @@ final class ConnectionRates {
             return 0;
         }
         var sensor = sensor(text, limit);
+        recent.used(sensor);
         long now = System.currentTimeMillis();
         try {
             sensor.record(1, now, true);

@@ -14,8 +14,10 @@ import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.QuotaViolationException;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.network.Session;
 import org.apache.kafka.server.config.ClientQuotaManagerConfig;
 import org.apache.kafka.server.quota.ClientQuotaManager;
+import org.apache.kafka.server.quota.ClientSensors;
 import org.apache.kafka.server.quota.ControllerMutationQuotaManager;
 import org.apache.kafka.server.quota.QuotaType;
 import org.apache.kafka.server.quota.QuotaUtils;
@@ -29,22 +31,42 @@ final class QuotaManagers implements AutoCloseable {
     /** Forgets clients after an hour without requests. */
     private final Metrics metrics = new Metrics(new MetricConfig(), List.of(), Time.SYSTEM, true);
 
+    private final RecentSensors recent = new RecentSensors(metrics);
     private final ClientQuotaManager appends = manager(QuotaType.PRODUCE);
     private final ClientQuotaManager fetches = manager(QuotaType.FETCH);
-    private final ClientQuotaManager requests = new RequestTimes(metrics);
+    private final ClientQuotaManager requests = new RequestTimes();
     private final ControllerMutationQuotaManager mutations =
-            new ControllerMutationQuotaManager(WINDOWS, metrics, Time.SYSTEM, THREADS, Optional.empty());
-    private final ConnectionRates connections = new ConnectionRates(metrics);
+            new ControllerMutationQuotaManager(WINDOWS, metrics, Time.SYSTEM, THREADS, Optional.empty()) {
+                @Override
+                public ClientSensors getOrCreateQuotaSensors(Session session, String clientId) {
+                    return used(super.getOrCreateQuotaSensors(session, clientId));
+                }
+            };
+    private final ConnectionRates connections = new ConnectionRates(metrics, recent);
 
     private ClientQuotaManager manager(QuotaType type) {
-        return new ClientQuotaManager(WINDOWS, metrics, type, Time.SYSTEM, THREADS);
+        return new ClientQuotaManager(WINDOWS, metrics, type, Time.SYSTEM, THREADS) {
+            @Override
+            public ClientSensors getOrCreateQuotaSensors(Session session, String clientId) {
+                return used(super.getOrCreateQuotaSensors(session, clientId));
+            }
+        };
+    }
+
+    private ClientSensors used(ClientSensors sensors) {
+        recent.used(sensors.quotaSensor(), sensors.throttleTimeSensor());
+        return sensors;
     }
 
     /** Limits processing time. As in Kafka, a client is never throttled for longer than a window (KIP-124). */
-    private static final class RequestTimes extends ClientQuotaManager {
+    private final class RequestTimes extends ClientQuotaManager {
+        RequestTimes() {
+            super(WINDOWS, QuotaManagers.this.metrics, QuotaType.REQUEST, Time.SYSTEM, THREADS);
+        }
 
-        RequestTimes(Metrics metrics) {
-            super(WINDOWS, metrics, QuotaType.REQUEST, Time.SYSTEM, THREADS);
+        @Override
+        public ClientSensors getOrCreateQuotaSensors(Session session, String clientId) {
+            return used(super.getOrCreateQuotaSensors(session, clientId));
         }
 
         @Override
@@ -76,11 +98,6 @@ final class QuotaManagers implements AutoCloseable {
 
     ConnectionRates connections() {
         return connections;
-    }
-
-    /** The number of Kafka's metrics. */
-    int metrics() {
-        return metrics.metrics().size();
     }
 
     /** Replaces the limits of a quota. */

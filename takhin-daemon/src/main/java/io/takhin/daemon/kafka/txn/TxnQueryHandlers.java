@@ -101,7 +101,7 @@ record TxnQueryHandlers(TxnCoordinator coordinator) {
             return _ -> true;
         }
         if (ClientPattern.isTooLarge(text)) {
-            throw new PatternSyntaxException("the expression is too large", text);
+            throw new PatternSyntaxException(ClientPattern.TOO_LARGE);
         }
         // The client supplies the pattern. This library matches in linear time for every pattern.
         var pattern = Pattern.compile(text);

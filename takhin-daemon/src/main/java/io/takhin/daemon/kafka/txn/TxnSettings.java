@@ -36,7 +36,7 @@ public record TxnSettings(
                 Duration.ofMinutes(15),
                 Duration.ofSeconds(1),
                 Duration.ofDays(7),
-                Duration.ofMinutes(1),
+                Duration.ofSeconds(10),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(1),
                 Duration.ofMillis(100),

@@ -18,4 +18,13 @@ public final class QuotaAddress {
                 ? text
                 : InetAddress.ofLiteral(text).getHostAddress();
     }
+
+    /** Whether a text is a spelling of the address of a quota. */
+    public static boolean names(String text, ClientQuota quota) {
+        try {
+            return quota.address() != null && of(text).equals(quota.address());
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
 }

@@ -1,25 +1,32 @@
 package io.takhin.daemon.cluster.apply;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.AppliedState;
+import io.takhin.raft.apply.EntryParts;
 import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.SnapshotStore;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -193,5 +200,86 @@ class AppliedStateTest {
         // Then
         assertEquals(Optional.empty(), node.onDisk);
         assertTrue(node.background.isEmpty());
+    }
+
+    /** The three parts of a command with trailing blanks. */
+    private static List<ByteBuffer> parts() {
+        var parts = new ArrayList<ByteBuffer>();
+        EntryParts.split(List.of(ALLOCATE, ByteBuffer.wrap(" ".repeat(5 << 20).getBytes(StandardCharsets.US_ASCII))))
+                .forEachRemaining(parts::add);
+        return parts;
+    }
+
+    @Test
+    void anEntryInPartsTakesEffectWithItsLastPartAndDefersSnapshots() throws IOException {
+        // Given
+        var node = new Node();
+        var parts = parts();
+        node.state.apply(new LogPosition(1, 0), parts.get(0));
+        node.apply(1);
+        node.state.apply(new LogPosition(1, 2), parts.get(1));
+        node.stop();
+        long before = node.nextProducerId();
+        boolean deferred = node.onDisk.isEmpty() && node.background.isEmpty();
+
+        // When
+        node.state.apply(new LogPosition(1, 3), parts.get(2));
+        node.background.remove().run();
+
+        // Then
+        assertTrue(deferred);
+        assertEquals(before + 10, node.nextProducerId());
+        assertEquals(3, node.onDisk.orElseThrow().at().index());
+    }
+
+    @Test
+    void anEntryWhosePartsAreInterruptedHasNoEffect() throws IOException {
+        // Given
+        var node = new Node();
+        var parts = parts();
+        long before = node.nextProducerId();
+
+        // When another term, a cancellation and a gap interrupt it
+        node.state.apply(new LogPosition(1, 0), parts.get(0));
+        node.state.apply(new LogPosition(1, 1), parts.get(1));
+        node.state.apply(new LogPosition(2, 2), parts.get(2));
+        long index = 3;
+        for (var part : List.of(
+                parts.get(0),
+                parts.get(1),
+                EntryParts.cancellation(),
+                parts.get(2),
+                parts.get(0),
+                parts.get(2),
+                parts.get(0))) {
+            node.state.apply(new LogPosition(2, index++), part);
+        }
+        node.state.passed(new LogPosition(3, index));
+        node.state.snapshotNow();
+
+        // Then
+        assertEquals(before, node.nextProducerId());
+        assertEquals(index, node.onDisk.orElseThrow().at().index());
+    }
+
+    @Test
+    void aSnapshotThatExceedsAMessageIsCopiedInParts() throws IOException {
+        // Given
+        var body = new byte[LargeBatch.MESSAGE_BYTES_MAX + 1];
+        new Random(1).nextBytes(body);
+        var snapshot = new Snapshot(new LogPosition(1, 2), body);
+
+        // When
+        var copy = SnapshotTransfer.fetch(query -> {
+            var answer = RecordJson.read(query, ReplicaQuery.class, RecordJson.Unknown.REFUSE)
+                            instanceof ReplicaQuery.SnapshotPart(var position)
+                    ? SnapshotTransfer.part(snapshot, position)
+                    : SnapshotTransfer.start(snapshot);
+            assertTrue(answer.length <= LargeBatch.MESSAGE_BYTES_MAX);
+            return answer;
+        });
+
+        // Then
+        assertArrayEquals(body, copy.body());
     }
 }

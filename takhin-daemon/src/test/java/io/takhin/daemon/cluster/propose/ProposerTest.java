@@ -1,19 +1,25 @@
 package io.takhin.daemon.cluster.propose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
+import io.takhin.raft.apply.EntryParts;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -177,5 +183,76 @@ class ProposerTest {
         first.applied();
         // Then
         assertEquals(1, submitter.next().items());
+    }
+
+    @Test
+    void aLargeAppendDelaysOnlyItsOwnPartition() throws Exception {
+        // Given
+        var large = append(9 << 20);
+        var part = submitter.next();
+        var following = append(100);
+
+        // When
+        var other = proposer.append(
+                new PartitionId(PARTITION.topicId(), 0),
+                new Validated(ByteBuffer.allocate(200), AppendOrigin.CLIENT, -1));
+        var between = submitter.next();
+        between.applied();
+
+        // Then
+        assertEquals(1, between.items());
+        assertInstanceOf(Outcome.Done.class, other.get(30, TimeUnit.SECONDS));
+        for (int n = 1; n < 5; n++) {
+            assertTrue(EntryParts.isPart(part.entry));
+            part.answer.complete(Outcome.done(new byte[0]));
+            part = submitter.next();
+        }
+        part.answer.complete(Outcome.done(AppendReply.of(new Appended(3, 4, -1, 0, false))));
+        assertInstanceOf(Outcome.Done.class, large.get(30, TimeUnit.SECONDS));
+        submitter.next().applied();
+        assertInstanceOf(Outcome.Done.class, following.get(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aLargeAppendThatIsInterruptedIsRefusedAndCancelled() throws Exception {
+        // Given
+        var large = append(9 << 20);
+
+        // When
+        submitter.next().answer.complete(new Outcome.Unknown<>("no answer"));
+
+        // Then
+        assertEquals(EntryParts.cancellation(), submitter.next().entry);
+        assertInstanceOf(Outcome.Rejected.class, large.get(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aForwardedEntryArrivesWholeWhileAnotherOneIsRefused() throws Exception {
+        // Given
+        var bytes = new byte[5 << 20];
+        new Random(1).nextBytes(bytes);
+        var entry = List.of(ByteBuffer.wrap(bytes, 0, 7), ByteBuffer.wrap(bytes, 7, bytes.length - 7));
+        var uploads = new Uploads();
+        var first = Uploads.send(entry, submitter);
+        var part = submitter.next();
+        var received = new CompletableFuture<ByteBuffer>();
+        Submitter leader = whole -> {
+            received.complete(whole);
+            return CompletableFuture.completedFuture(Outcome.done(new byte[1]));
+        };
+        var accepted = uploads.add(part.entry, leader).get();
+
+        // When
+        var second = Uploads.send(entry, next -> uploads.add(next, leader)).get();
+        part.answer.complete(accepted);
+        for (int n = 1; n < 3; n++) {
+            part = submitter.next();
+            part.answer.complete(uploads.add(part.entry, leader).get());
+        }
+
+        // Then
+        assertInstanceOf(Outcome.Rejected.class, second);
+        assertInstanceOf(Outcome.Done.class, first.get());
+        assertEquals(ByteBuffer.wrap(bytes), received.get());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.MetadataCommand.AddPartitions;
 import io.takhin.daemon.core.metadata.MetadataCommand.AllocateProducerIds;
@@ -88,6 +89,38 @@ class MetadataMachineTest {
                 refused(WITH_ORDERS, new CreateTopic(other, "new", 1, 0, Map.of(), 5, null)));
         var dotted = after(CLUSTER, create(other, "a.b", 1));
         assertEquals(Reason.INVALID_TOPIC, refused(dotted, create(ORDERS, "a_b", 1)));
+    }
+
+    @Test
+    void theNewestLevelHasRoomForTheThrottlesOfAReassignmentAndTheConfigsOfManyConsumerGroups() {
+        // Given
+        var image = WITH_ORDERS.with(List.of(new MetadataEvent.FeatureLevelRaised(FeatureLevel.NEWEST)));
+        var throttles = Map.of("k", "999:1,999:2,999:3,".repeat(2000));
+        var tooLong = Map.of("k", "é".repeat(MetadataMachine.CONFIG_BYTES_MAX / 2));
+        var ofGroups = new MetadataCommand.AlterNodeConfigs("1", Map.of("k", "v".repeat(100_000)), List.of());
+
+        // Then
+        assertEquals(
+                throttles,
+                after(image, new AlterConfigs(ORDERS, throttles, List.of()))
+                        .topic(ORDERS)
+                        .orElseThrow()
+                        .configs());
+        assertEquals(Reason.INVALID_CONFIG, refused(image, new AlterConfigs(ORDERS, tooLong, List.of())));
+        assertEquals(ofGroups.set(), after(image, ofGroups).control().configsOf("1"));
+        assertEquals(Reason.INVALID_CONFIG, refused(WITH_ORDERS, ofGroups));
+    }
+
+    @Test
+    void noTopicTakesTheNameOfACoordinatorsTopic() {
+        // Given
+        var image = CLUSTER.with(List.of(new MetadataEvent.FeatureLevelRaised(FeatureLevel.NEWEST)));
+
+        // Then
+        assertEquals(Reason.INVALID_TOPIC, refused(image, create(ORDERS, "__consumer.offsets", 1)));
+        assertTrue(after(image, create(ORDERS, "__consumer_offsets", 1))
+                .topic(ORDERS)
+                .isPresent());
     }
 
     @Test

@@ -4,19 +4,37 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.security.SecurityChange.AlterQuota;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuotaMachineTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "0:0:0:0:0:0:0:1,::1",
+        "2001:db8:0:0:1:0:0:0,2001:db8:0:0:1::",
+        "20:0:0:1:0:0:a0:1,20::1:0:0:a0:1",
+        "1:0:2:3:4:5:6:7,1:0:2:3:4:5:6:7",
+        "10.0.0.1,10.0.0.1"
+    })
+    void showsAnAddressInItsUsualForm(String stored, String shown) {
+        assertEquals(
+                shown,
+                new ClientQuota(null, null, stored, new TreeMap<>()).view().address());
+    }
 
     private SecurityState state = SecurityState.NONE;
 
     private Outcome<SecurityState> decide(AlterQuota change) {
-        return SecurityMachine.decide(state, change, "c2VjcmV0");
+        return SecurityMachine.decide(state, change, "c2VjcmV0", FeatureLevel.NEWEST);
     }
 
     private void apply(AlterQuota change) {

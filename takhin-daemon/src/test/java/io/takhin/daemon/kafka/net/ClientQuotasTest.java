@@ -118,6 +118,27 @@ class ClientQuotasTest {
     }
 
     @Test
+    void appliesEachQuotaAfterAnyNumberOfOtherClientIds() {
+        // Given named quotas, and a client that has exceeded the default one
+        set(
+                quota(null, "", "producer_byte_rate", 10_000),
+                quota(null, "important", "producer_byte_rate", 1e9),
+                quota(null, "limited", "producer_byte_rate", 1000));
+        assertTrue(produce("u", "idle") > 0);
+
+        // When
+        for (int n = 0; n < 3 * RecentSensors.CLIENTS_MAX; n++) {
+            assertEquals(0, produce("u", "job-" + n, 100));
+        }
+
+        // Then
+        assertEquals(0, produce("u", "important"));
+        assertTrue(produce("u", "limited", 50_000) > 0);
+        assertTrue(produce("u", "new") > 0);
+        assertEquals(0, produce("u", "idle", 1));
+    }
+
+    @Test
     void delaysNoRecordsWithoutAQuota() {
         // Then
         assertEquals(0, quotas.delayAppend(admin("shop"), MUCH));
