@@ -12,6 +12,7 @@ import io.takhin.common.config.Setting;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.memory.MemoryShare;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,25 +34,28 @@ class LimitsReferenceTest {
     /** Tests run in their module's directory. */
     private static final Path PAGE = Path.of("..", "docs", "limits.md");
 
+    private static final Path ORDINARY_USE = Path.of("src", "test", "resources", "ordinary-use.txt");
+
     private static final String START = """
         # Limits
 
-        Limits on requests and data of clients and other nodes, and what happens at each limit. This page is generated from the code by a test.
+        Limits on requests and data of clients and other nodes, and what happens at each limit. The last column estimates what the largest ordinary deployment needs; [divergence.md](divergence.md#measured-differences) has
+        the requests that were compared with Kafka. This page is generated from the code by a test.
 
         ## Settings
 
         Keys of the [configuration](configuration.md).
 
-        | key | default | limit on | at the limit |
-        |---|---|---|---|
+        | key | default | limit on | at the limit | largest ordinary use |
+        |---|---|---|---|---|
         """;
 
     private static final String CONSTANTS = """
 
         ## Fixed limits
 
-        | limit on | value | at the limit |
-        |---|---|---|
+        | limit on | value | at the limit | largest ordinary use |
+        |---|---|---|---|
         """;
 
     private static final String MEMORY = """
@@ -66,21 +71,29 @@ class LimitsReferenceTest {
 
     private static final String STATE = """
 
-        Pools whose names end with `-state` are for what clients make a node remember for hours or days. At the limit, requests that would enlarge this state are refused with POLICY_VIOLATION, which
-        clients report instead of retrying; updates, deletions and expirations continue. New consumer groups and transactional ids are refused at 80 % already, so that existing ones can still grow.
-        From 60 % on, no consumer group or transactional id can grow beyond half of the limit, and no partition remembers more new producers than that.
-        From 50 % on, idempotent producers are forgotten after 15 idle minutes instead of `storage.producerIdExpiry`, and transactional ids instead of `transactions.idExpiration`. A producer with a `delivery.timeout.ms` of more than 15 minutes could then write a batch twice after a long interruption.
-        `takhin health` warns at 70 % (`state-large`). To raise the limits, give all nodes a larger heap: any node may have to take over the state of all others. Until then, each node of a cluster may
-        use the part of the share that corresponds to the consumer groups and transactional ids that it coordinates.
+        Requests and frames above 8 MiB share a further fifth of the heap, so that they wait only for each other. That also limits their size: a batch of 64 MiB needs a heap of 384 MiB. Replicas assemble, copy and compact such batches
+        outside the heap. A batch that the node must recompress because of the topic's `compression.type`, and a single block of Snappy, which is what librdkafka writes, can have a third of the pool `compaction` after decompression, and 32 MiB at most.
+
+        Pools whose names end with `-state` are for what clients make a node remember for hours or days. `takhin health` warns at 70 % (`state-large`). To raise the limits, give all nodes a larger heap: any node may have to take over the state of all others.
+
+        **Producers.** A producer takes about 20 bytes in each partition that it has written to, and up to 100 with the offsets of its last sixteen batches. So a heap of 384 MiB holds more than a million such pairs. From 65 % of the pool on, the longest idle
+        producers keep only the offset of their last batch, and if that is not enough they are evicted. A batch that may come from an evicted producer is refused with UNKNOWN_PRODUCER_ID, after which clients continue with a new epoch. Producers with an open transaction, and idempotent ones
+        with an epoch above 15, are not evicted. Only if those fill the pool do partitions with many producers refuse new ones, with POLICY_VIOLATION. Until a cluster is at feature level 6, each pair counts as 1 KiB, and from 50 % on, producers are forgotten after 15 idle minutes.
+
+        **Consumer groups and transactional ids.** A heap of 384 MiB holds about 100,000 committed offsets and 7,000 transactional ids. Committed offsets are never evicted. Idle transactional ids expire after 15 minutes instead of `transactions.idExpiration` from 50 % on, and
+        after 5 minutes at 70 %. At the limit, requests that would enlarge this state are refused with POLICY_VIOLATION, which clients report instead of retrying; updates, deletions and expirations continue. New consumer groups and transactional ids are refused at 80 % already, so that
+        existing ones can still grow. From 60 % on, none can grow beyond half of the limit. Each node of a cluster may use the part of the share that corresponds to the consumer groups and transactional ids that it coordinates.
         """;
 
     @Test
     void reportsEveryLimit() throws IOException {
         // When
         var page = START
-                + lines(Arrays.stream(Configuration.class.getRecordComponents()).flatMap(LimitsReferenceTest::keys))
+                + lines(Arrays.stream(Configuration.class.getRecordComponents())
+                        .flatMap(LimitsReferenceTest::keys)
+                        .map(LimitsReferenceTest::withOrdinaryUse))
                 + CONSTANTS
-                + lines(constants())
+                + lines(constants().map(LimitsReferenceTest::withOrdinaryUse))
                 + MEMORY
                 + lines(Arrays.stream(MemoryShare.values())
                         .map(share -> "| `%s` | %d %% |".formatted(share.poolName(), share.of(100))))
@@ -99,12 +112,25 @@ class LimitsReferenceTest {
         // When
         var unmarked = Arrays.stream(Configuration.class.getRecordComponents())
                 .flatMap(section -> Arrays.stream(section.getType().getRecordComponents()))
-                .filter(key -> key.getName().endsWith("Max") && key.getAnnotation(Limit.class) == null)
+                .filter(key -> key.getName().startsWith("max") && key.getAnnotation(Limit.class) == null)
                 .map(key -> key.getDeclaringRecord().getSimpleName() + "." + key.getName())
                 .toList();
 
         // Then
         assertEquals(List.of(), unmarked);
+    }
+
+    /** Adds the last cell to a row, from a file that must have a line for every limit. */
+    private static String withOrdinaryUse(String row) {
+        try (var lines = Files.lines(ORDINARY_USE)) {
+            var cells = lines.map(line -> line.split(" [|] ", 2))
+                    .filter(line -> row.startsWith("| " + line[0]))
+                    .max(Comparator.comparingInt(line -> line[0].length()))
+                    .orElseThrow(() -> new AssertionError("add a line to " + ORDINARY_USE + " for " + row));
+            return row + " " + cells[1] + " |";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String lines(Stream<String> lines) {

@@ -27,14 +27,6 @@ public interface TopicConfigRules {
     /** All configs of a topic with its own {@code configs}, by name, with defaults and the source of each. */
     List<ConfigEntry> effective(Map<String, String> configs);
 
-    /** Whether records can be deleted up to an offset: as in Kafka, unless the topic is only compacted. */
-    default boolean allowsTrim(Map<String, String> configs) {
-        return effective(configs).stream()
-                .filter(config -> config.name().equals("cleanup.policy"))
-                .allMatch(config ->
-                        config.value().contains("delete") || !config.value().contains("compact"));
-    }
-
     /** The largest record batch that a topic with these configs accepts, in bytes ({@code max.message.bytes}). */
     int batchBytesMax(Map<String, String> configs);
 
@@ -42,7 +34,8 @@ public interface TopicConfigRules {
     default Optional<Rejection> trimRefusal(TopicState topic) {
         boolean deletes = effective(topic.configs()).stream()
                 .filter(config -> config.name().equals("cleanup.policy"))
-                .allMatch(config -> config.value().contains("delete"));
+                .allMatch(config ->
+                        config.value().contains("delete") || !config.value().contains("compact"));
         return deletes
                 ? Optional.empty()
                 : Optional.of(new Rejection(
