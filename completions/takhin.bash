@@ -229,7 +229,7 @@ _takhin_value() {
     'consume --commit') REPLY='auto manual' ;;
     'consume --schema-registry') REPLY='' ;;
     'apply -f' | 'apply --file') REPLY='file' ;;
-    'export --only') REPLY='topics users acls' ;;
+    'export --only') REPLY='topics users acls quotas' ;;
     'health --min-tolerance') REPLY='' ;;
     'top --interval') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'top --sort') REPLY='in out records errors size lag name' ;;

@@ -326,7 +326,7 @@ function __takhin_options
         case 'apply'
             printf '%s\t%s\n' \
                 '--file' 'the desired state, in YAML or JSON; - for standard input' \
-                '--prune' 'delete topics, users and ACLs and reset configs that are not in the file' \
+                '--prune' 'delete topics, users, ACLs and quotas and reset configs that are not in the file' \
                 '--dry-run' 'print the plan and let the cluster check it without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -340,7 +340,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'export'
             printf '%s\t%s\n' \
-                '--only' 'print only these parts: topics, users, acls' \
+                '--only' 'print only these parts: topics, users, acls, quotas' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -1683,7 +1683,7 @@ function __takhin_value
         case 'apply -f' 'apply --file'
             echo 'file'
         case 'export --only'
-            echo 'topics users acls'
+            echo 'topics users acls quotas'
         case 'health --min-tolerance'
             echo ''
         case 'top --interval'

@@ -388,7 +388,7 @@ _takhin_options() {
     ('apply')
       reply=(
         '--file:the desired state, in YAML or JSON; - for standard input'
-        '--prune:delete topics, users and ACLs and reset configs that are not in the file'
+        '--prune:delete topics, users, ACLs and quotas and reset configs that are not in the file'
         '--dry-run:print the plan and let the cluster check it without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -404,7 +404,7 @@ _takhin_options() {
       ;;
     ('export')
       reply=(
-        '--only:print only these parts: topics, users, acls'
+        '--only:print only these parts: topics, users, acls, quotas'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -1815,7 +1815,7 @@ _takhin_value() {
     ('consume --commit') REPLY='auto manual' ;;
     ('consume --schema-registry') REPLY='' ;;
     ('apply -f'|'apply --file') REPLY='file' ;;
-    ('export --only') REPLY='topics users acls' ;;
+    ('export --only') REPLY='topics users acls quotas' ;;
     ('health --min-tolerance') REPLY='' ;;
     ('top --interval') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('top --sort') REPLY='in out records errors size lag name' ;;

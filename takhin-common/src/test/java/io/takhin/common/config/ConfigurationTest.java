@@ -58,7 +58,7 @@ class ConfigurationTest {
                                 5000,
                                 Duration.ofMinutes(10),
                                 Duration.ofMinutes(1),
-                                new DataSize(32 << 20),
+                                new DataSize(100 << 20),
                                 new DataSize(4 << 20),
                                 1_000_000,
                                 new DataSize(96 << 20),
@@ -225,7 +225,7 @@ class ConfigurationTest {
                                 10_000,
                                 10_000,
                                 64,
-                                new DataSize(32 << 20)),
+                                new DataSize(65 << 20)),
                         "{produceBytes: 1MiB, appendQueueBytes: 2MiB, appendQueueLength: 10, readQueueLength: 11,"
                                 + " consumeStreams: 12, decompressedBatchBytes: 4MiB}",
                         new LimitsConfig(

@@ -1,4 +1,6 @@
 package io.takhin.daemon.cluster;
+import io.takhin.daemon.port.Records;
+import io.takhin.common.record.BatchFormat;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
@@ -41,16 +43,20 @@ class RaftBackendIT extends BackendContractTest {
     }
 
     @Test
-    void refusesBatchSizesThatNoEntryOfARaftLogHolds() {
-        // When
-        var large = new NewTopic("large", 1, 1, Map.of("max.message.bytes", String.valueOf(30 << 20)));
-        var refused = backend().createTopic(large, ChangeOptions.DEFAULT).join();
+    void storesBatchesThatNoEntryOfARaftLogHolds() {
+// Given
+var large = new NewTopic("large", 1, 1, Map.of("max.message.bytes", String.valueOf(100 << 20)));
+var partition = Records.done(backend().createTopic(large, ChangeOptions.DEFAULT).join()).partition(0);
 
-        // Then
-        var rejected = Assertions.assertInstanceOf(Outcome.Rejected.class, refused);
-        Assertions.assertEquals(
-                Rejection.Reason.INVALID_CONFIG, rejected.rejection().reason());
-    }
+// When
+var stored = backend().append(partition, Records.durable(Records.batch("x".repeat(9 << 20)))).join();
+var refused = backend().append(partition, Records.durable(Records.batch("x".repeat(BatchFormat.BYTES_MAX)))).join();
+
+// Then
+Assertions.assertEquals(1, Records.done(stored).endOffsetExclusive());
+var rejected = Assertions.assertInstanceOf(Outcome.Rejected.class, refused);
+Assertions.assertEquals(Rejection.Reason.RECORD_TOO_LARGE, rejected.rejection().reason());
+}
 
     @Test
     void tellsOfPartitionsThatItBeginsToLead() throws InterruptedException {

@@ -54,7 +54,7 @@ class HostileRequestsIT {
     private static final String COMPACTED = "compacted";
 
     /** More than a batch may have after decompression. */
-    private static final int DECOMPRESSED_BYTES = 40 << 20;
+    private static final int DECOMPRESSED_BYTES = 66 << 20;
 
     /** A node needs some 300 itself. */
     private static final int FILES_MAX = 800;
