@@ -76,14 +76,15 @@ class EndlessStateIT {
     /** More than the node's heap can hold of each kind. */
     private static final int REQUESTS_MAX = 100_000;
 
-/** With all partitions they are more than the node keeps, so that the first ones are evicted. */
-private static final int PRODUCERS = 14_000;
+    /** With all partitions they are more than the node keeps, so that the first ones are evicted. */
+    private static final int PRODUCERS = 14_000;
 
     @TempDir
     private Path directory;
 
     @Test
-    @Timeout(300) void refusesStateThatDoesNotFitTheHeap() throws Exception {
+    @Timeout(300)
+    void refusesStateThatDoesNotFitTheHeap() throws Exception {
         try (var cluster = ServeCluster.start(directory, 1, NODE)) {
             // Given
             try (var admin = cluster.admin(1)) {
@@ -95,18 +96,17 @@ private static final int PRODUCERS = 14_000;
             useAll(cluster, 1);
 
             // When
-var ofProducers = attack(cluster, EndlessStateIT::newProducer, PRODUCERS);
-var refused = List.of(
+            var ofProducers = attack(cluster, EndlessStateIT::newProducer, PRODUCERS);
+            var refused = List.of(
                     attack(cluster, EndlessStateIT::newPartitions),
                     attack(cluster, EndlessStateIT::newMember),
-                    
                     attack(cluster, EndlessStateIT::newTransactionalId),
                     attack(cluster, EndlessStateIT::newOffsets));
 
             // Then
             assertEquals(Errors.NONE, ofProducers);
-assertEquals(Errors.UNKNOWN_PRODUCER_ID, attack(cluster, _ -> newProducer(0)));
-assertEquals(Collections.nCopies(4, Errors.POLICY_VIOLATION), refused);
+            assertEquals(Errors.UNKNOWN_PRODUCER_ID, attack(cluster, _ -> newProducer(0)));
+            assertEquals(Collections.nCopies(4, Errors.POLICY_VIOLATION), refused);
             useAll(cluster, 2);
             assertTrue(warnings(cluster) > 0);
 
@@ -200,10 +200,12 @@ assertEquals(Collections.nCopies(4, Errors.POLICY_VIOLATION), refused);
 
     /** Sends requests until one is refused; returns its error. */
     private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests) throws IOException {
-return attack(cluster, requests, REQUESTS_MAX);
-}
+        return attack(cluster, requests, REQUESTS_MAX);
+    }
 
-private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests, int count) throws IOException { int inFlight = 20;
+    private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests, int count)
+            throws IOException {
+        int inFlight = 20;
         try (var client = new RawClient(cluster.ports(1).kafka())) {
             for (int n = 0; n < count; n++) {
                 var request = requests.apply(n);

@@ -92,7 +92,10 @@ final class OversizedProduce {
     private void consume() {
         in.flip();
         try {
-            if (step == Step.HEADER && in.remaining() >= Integer.BYTES && (in.getShort(0) != ApiKeys.PRODUCE.id || !ApiKeys.PRODUCE.isVersionSupported(in.getShort(Short.BYTES)))) {
+            if (step == Step.HEADER
+                    && in.remaining() >= Integer.BYTES
+                    && (in.getShort(0) != ApiKeys.PRODUCE.id
+                            || !ApiKeys.PRODUCE.isVersionSupported(in.getShort(Short.BYTES)))) {
                 throw new InvalidReceiveException(problem());
             }
             while (discardRecords() && in.hasRemaining()) {
