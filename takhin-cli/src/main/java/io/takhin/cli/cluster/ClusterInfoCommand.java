@@ -27,7 +27,7 @@ public record ClusterInfoCommand(Clients clients) implements Command {
         return Description.of("cluster info", "show the cluster's id, nodes and leader")
                 .details("-o name prints only the cluster's id.")
                 .example("takhin cluster info", "which cluster do commands use?")
-                .example("takhin cluster info --bootstrap db1:7070,db2:7070", "ask the first that answers")
+                .example("takhin cluster info --bootstrap db1:7070,db2:7070", "use the first that answers")
                 .output(ClusterInfo.class)
                 .build();
     }

@@ -49,7 +49,7 @@ public record HealthCommand(Clients clients) implements Command {
         return Description.of("health", "check the health of the cluster")
                 .details("Exits 0 if the cluster is healthy and 10 if not; the output lists the reasons, each"
                         + " with a code for scripts. -o name prints only these codes.")
-                .details("The node asks the other nodes first. Each node also probes itself every ten seconds, as a"
+                .details("The node polls the other nodes first. Each node also probes itself every ten seconds, as a"
                         + " client at its advertised addresses; probe-failed names what a client can't do.")
                 .options(MIN_TOLERANCE, ACKNOWLEDGE, DELETE_UNREADABLE)
                 .exits(ExitCode.CONDITION_FALSE)

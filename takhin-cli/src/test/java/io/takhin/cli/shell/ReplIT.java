@@ -133,7 +133,7 @@ class ReplIT {
     }
 
     @Test
-    void cancelsTheRunningCommandAtCtrlCAndGoesOn() throws IOException, InterruptedException {
+    void cancelsTheRunningCommandAtCtrlCAndContinues() throws IOException, InterruptedException {
         // Given
         window.enter("wait ready --timeout 10m");
         window.awaitCursorBelow(0);

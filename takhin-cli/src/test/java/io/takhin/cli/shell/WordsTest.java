@@ -43,7 +43,7 @@ class WordsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {"a 'b|IN_QUOTE", "a \"b|IN_QUOTE", "a \\|IN_ESCAPE", "'a' \"b\"|COMPLETE", "# it's|COMPLETE"})
-    void reportsWhetherACommandGoesOn(String text, Words.End expected) {
+    void reportsWhetherACommandContinues(String text, Words.End expected) {
         assertEquals(expected, Words.of(text).end());
     }
 

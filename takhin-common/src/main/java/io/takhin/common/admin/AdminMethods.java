@@ -260,7 +260,7 @@ public final class AdminMethods {
             ServerDrain.Request.class,
             ServerDrain.Reply.class,
             CHANGE,
-            "Moves leadership away from a node and keeps it away, or ends that.");
+            "Moves leadership away from a node and keeps it away, or allows it to lead again.");
 
     public static final AdminMethod<ClusterVerify.Request, ClusterVerify.Reply> CLUSTER_VERIFY = new AdminMethod<>(
             "cluster.verify",

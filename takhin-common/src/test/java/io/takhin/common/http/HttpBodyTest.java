@@ -82,7 +82,7 @@ class HttpBodyTest {
     }
 
     @Test
-    void goesOnWhereATimeoutStoppedIt() throws IOException {
+    void continuesWhereATimeoutStoppedIt() throws IOException {
         // Given
         var wire = "3;name=value\r\nabc\r\n2\r\nde\r\n0\r\nTrailer: x\r\n\r\nnext";
         var in = new ChunkedInput(new Halting(wire.getBytes(StandardCharsets.ISO_8859_1)));

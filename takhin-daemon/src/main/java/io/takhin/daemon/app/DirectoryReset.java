@@ -71,7 +71,7 @@ public final class DirectoryReset {
             if (!force && !RemovedMark.isIn(path) && hasData(content)) {
                 throw TakhinException.of(ErrorCode.REFUSED, "the node of " + path + " was not removed from its cluster")
                         .withHint("run takhin remove-server ID first, which checks that the other nodes have"
-                                + " everything; --force asks the running nodes of the cluster instead");
+                                + " everything; --force checks the running nodes of the cluster instead");
             }
             if (hasRecords(path) && (!RemovedMark.isIn(path) || RemovedMark.mayBeLastCopy(path))) {
                 requireOtherCopy(directory.path());

@@ -63,7 +63,7 @@ public record DirectSettings(
         public static final Expiry DEFAULT = new Expiry(Duration.ofMinutes(1), Duration.ofDays(1));
     }
 
-    /** Defaults for this machine: one worker of each kind for each processor, 2 to 8. */
+    /** Defaults for this machine: one worker of each kind for each core, 2 to 8. */
     public static DirectSettings of(Supplier<ClusterView.Node> self) {
         int workers = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, WORKERS_MAX);
         return new DirectSettings(

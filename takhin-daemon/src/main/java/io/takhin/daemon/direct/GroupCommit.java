@@ -24,7 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Commits a group of decided changes. The order of steps is safe against a crash between any two:
+ * Commits a batch of decided metadata changes of a standalone node with one fsync. Appends do not pass through it. The
+ * order of steps is safe against a crash between any two:
  *
  * <pre>
  * 1  create the logs of new partitions   crash: no command refers to them, the next start moves them to the trash

@@ -154,7 +154,7 @@ class MembershipIT {
     }
 
     @Test
-    void goesOnWithAChangeWhoseLeaderDiesBetweenTheGroups() throws Exception {
+    void continuesWithAChangeWhoseLeaderDiesBetweenTheGroups() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 4)) {
             // Given
             cluster.startVoters(1, 2, 3);

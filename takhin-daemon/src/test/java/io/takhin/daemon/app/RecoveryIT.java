@@ -35,7 +35,7 @@ class RecoveryIT {
     }
 
     @Test
-    void goesOnWithTheBestSurvivorAndKeepsTheOthersOut() throws Exception {
+    void continuesWithTheBestSurvivorAndKeepsTheOthersOut() throws Exception {
         var volume = volume();
         try (var cluster = new ClusterProcesses(directory, 3)) {
             // Given: Raft logs on another file system, node 1 lacks a topic, and node 3 is lost

@@ -108,7 +108,7 @@ class DataGroupTest {
     }
 
     @Test
-    void judgesRetriedStrangeAndFencedBatchesAndGoesOn() throws IOException {
+    void judgesRetriedStrangeAndFencedBatchesAndContinues() throws IOException {
         // Given
         var group = replica("a");
         place(group, 1);
@@ -191,7 +191,7 @@ class DataGroupTest {
     }
 
     @Test
-    void goesOnWithTheLogAfterACopyThatFailedHalfWay() throws IOException {
+    void continuesWithTheLogAfterACopyThatFailedHalfWay() throws IOException {
         // Given: a follower that lags, and a peer that fails after the first partition's records
         var leader = replica("leader");
         var follower = replica("follower");

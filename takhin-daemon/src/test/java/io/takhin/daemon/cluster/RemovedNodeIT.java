@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class RemovedNodeIT {
 
-    /** What the clocks advance with each question, so that members need not be waited for half a minute. */
+    /** What the clocks advance with each request, so that members need not be waited for half a minute. */
     private static final Duration STEP = Duration.ofMillis(500);
 
     @TempDir
@@ -92,7 +92,7 @@ class RemovedNodeIT {
         return NodeStatus.joining(new ClusterView.Node(3, "", "", "", false, true), "test", NodeCondition.GOOD);
     }
 
-    /** Why a member refuses a question, empty if it answers. */
+    /** Why a member refuses a request, empty if it answers. */
     private static String failure(RaftCluster cluster, Peers from, RaftMember member, ReplicaQuery query) {
         try {
             from.query(cluster.node(1).localRaftGroups().metadata().id(), member, query)

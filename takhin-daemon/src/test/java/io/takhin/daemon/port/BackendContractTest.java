@@ -549,7 +549,7 @@ public abstract class BackendContractTest implements TransactionContract {
     }
 
     @Test
-    void trimsRecordsForGood() throws Exception {
+    void trimsRecordsPermanently() throws Exception {
         // Given
         var partition = create("orders", 1).partition(0);
         append(partition, "a");

@@ -32,7 +32,7 @@ class DeposedLeaderIT {
     private static final String TOPIC = "register";
     private static final String CONFIG = "retention.ms";
     private static final Duration BRIEFLY = Duration.ofSeconds(2);
-    private static final Executor QUESTIONS = Thread::startVirtualThread;
+    private static final Executor REQUESTS = Thread::startVirtualThread;
 
     @TempDir
     Path directory;
@@ -66,7 +66,7 @@ class DeposedLeaderIT {
             cluster.signal(second, "STOP");
             changeElsewhere(cluster, second, "3000000000");
             createElsewhere(cluster, second, "third");
-            // The questions wait for it when it goes on.
+            // The requests wait for it when it resumes.
             var waiting = ask(cluster, second);
             cluster.signal(second, "CONT");
 
@@ -102,16 +102,16 @@ class DeposedLeaderIT {
         }
     }
 
-    /** Asks a node all questions at once. */
+    /** Sends a node all requests at once. */
     private static CompletableFuture<Told> ask(ServeCluster cluster, int node) {
-        var config = CompletableFuture.supplyAsync(() -> config(cluster, node), QUESTIONS);
-        var topics = CompletableFuture.supplyAsync(() -> topics(cluster, node), QUESTIONS);
-        var led = CompletableFuture.supplyAsync(() -> led(cluster, node), QUESTIONS);
+        var config = CompletableFuture.supplyAsync(() -> config(cluster, node), REQUESTS);
+        var topics = CompletableFuture.supplyAsync(() -> topics(cluster, node), REQUESTS);
+        var led = CompletableFuture.supplyAsync(() -> led(cluster, node), REQUESTS);
         return CompletableFuture.allOf(config, topics, led)
                 .thenApply(_ -> new Told(config.join(), topics.join(), led.join()));
     }
 
-    /** Waits until a node answers all questions; none of the answers may be stale. */
+    /** Waits until a node answers all requests; none of the answers may be stale. */
     private static void awaitNewest(ServeCluster cluster, int node, Told newest) {
         ServeCluster.await("all answers of node " + node, () -> {
             var told = ask(cluster, node).join();
@@ -198,10 +198,9 @@ class DeposedLeaderIT {
         });
     }
 
-    private static <T> Optional<T> ask(
-            ServeCluster cluster, int node, Function<HttpAdminClient, Optional<T>> question) {
+    private static <T> Optional<T> ask(ServeCluster cluster, int node, Function<HttpAdminClient, Optional<T>> request) {
         try (var admin = cluster.admin(node)) {
-            return question.apply(admin);
+            return request.apply(admin);
         } catch (TakhinException e) {
             return Optional.empty();
         }

@@ -54,7 +54,7 @@ final class SessionCaller {
     void check(PeerMessage message) throws PeerRefusalException {
         boolean allowed = message.kind() == PeerMessage.Kind.QUERY && handler.isPublic(message.content());
         if (!allowed && !gate.isMember(identity)) {
-            throw new PeerRefusalException(this + " is not a member, and may only ask for the cluster's status");
+            throw new PeerRefusalException(this + " is not a member, and may only request the cluster's status");
         }
     }
 

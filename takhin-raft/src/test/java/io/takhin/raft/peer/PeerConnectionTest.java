@@ -90,7 +90,7 @@ class PeerConnectionTest {
     }
 
     @Test
-    void goesOnAfterAPeerRefused() throws Exception {
+    void continuesAfterAPeerRefused() throws Exception {
         // When
         assertEquals("not now", refusal(new IOException("not now"), PeerRefusalException.class));
         assertEquals("whose?", refusal(new GroupMismatchException("whose?"), UnknownRaftGroupException.class));

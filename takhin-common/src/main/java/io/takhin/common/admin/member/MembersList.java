@@ -50,7 +50,7 @@ public final class MembersList {
 
             @Doc("Whether it is reachable.") boolean alive,
 
-            @Doc("Time since the answering node last heard from it, in ms; 0 for itself.")
+            @Doc("Time since the answering node last had contact with it, in ms; 0 for itself.")
             long silentMs,
 
             @Doc("The number of Raft groups it leads.") int leads,

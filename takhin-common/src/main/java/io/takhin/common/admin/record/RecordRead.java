@@ -20,7 +20,7 @@ public final class RecordRead {
             @Doc("Start offset in each partition: start, end, N, -N or @TIME; absent for start.") @Nullable
             OffsetSpec from,
 
-            @Doc("Where to continue after an earlier reply, in place of partitions and from.")
+            @Doc("Where to continue after an earlier reply, instead of partitions and from.")
             List<Position> positions,
 
             @Doc("Maximum number of records, up to 1000; 0 for 100.")

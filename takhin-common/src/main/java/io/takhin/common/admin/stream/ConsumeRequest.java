@@ -24,7 +24,7 @@ public record ConsumeRequest(
         @Doc("Whether to wait for topics that do not exist yet.")
         boolean waitTopic,
 
-        @Doc("Where to continue a stream that was lost, in place of partitions, from and to.") @Nullable
+        @Doc("Where to continue a stream that was lost, instead of partitions, from and to.") @Nullable
         List<ConsumeMessage.Range> ranges) {
 
     /** A new stream. */

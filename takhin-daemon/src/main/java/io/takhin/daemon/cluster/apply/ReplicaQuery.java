@@ -101,7 +101,7 @@ public sealed interface ReplicaQuery {
          */
         public Admit from(PeerIdentity sender) throws IOException {
             if (sender.nodeId() != nodeId) {
-                throw new IOException("another node asks whether node " + nodeId + " may take part");
+                throw new IOException("another node requests admission for node " + nodeId);
             }
             return this;
         }

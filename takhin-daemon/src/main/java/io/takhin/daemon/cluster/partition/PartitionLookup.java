@@ -61,7 +61,8 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
         return assigned.group()
                 .map(group -> open(id, assigned, group))
                 .orElseGet(() -> Outcome.reject(
-                        Reason.NOT_LEADER, "this node has no replica of partition " + id + ": ask its leader"));
+                        Reason.NOT_LEADER,
+                        "this node has no replica of partition " + id + ": send the request to its leader"));
     }
 
     private Outcome<Open> open(PartitionId id, Assigned assigned, DataGroupMember group) {

@@ -141,8 +141,8 @@ public final class DataGroupImage {
                 topics.plus(topic.id(), new Placed(topic, metadataIndex)),
                 partitions,
                 producerBytes);
-        // Topics never shrink, but an entry may say so. Partitions that a snapshot would not include must be
-        // removed.
+        // A topic never loses partitions, but an invalid entry may claim that. The state of the surplus partitions is
+        // then removed, because a snapshot would not include it.
         var gone = topic(topic.id()).stream()
                 .flatMap(before -> partitionsOf(before.topic))
                 .filter(partition -> !after.has(partition))

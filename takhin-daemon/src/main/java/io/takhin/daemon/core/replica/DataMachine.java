@@ -15,8 +15,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the effect of a committed entry on a data group. A pure and total function: the same image and entry give the
- * same result on every replica and in every replay, and an invalid entry changes nothing.
+ * Decides the effect of a committed entry on a data group. A standalone node uses the same decisions without a Raft
+ * log.
+ *
+ * <p>An entry is either a {@link DataCommand} or a list of appends. Each append is decided separately, against the
+ * image that results from those before it. It is refused if its partition is not open or has been released, if a
+ * checksum is wrong, or if its producer's epoch or sequence number does not fit. A retry of earlier batches is answered
+ * as a duplicate. Otherwise the batches get the partition's next offsets, and the entry's term as their leader epoch.
+ * Nothing is written here: the result has the next image, the reply, and the {@link LogEffect}s that the caller must
+ * apply to the partition logs.
+ *
+ * <p>The function is pure and total. It reads no clock, file or configuration, so the same image and entry give the
+ * same result on every replica and in every replay. An entry that can't be parsed or decided is skipped and changes
+ * nothing. The only exception that it throws is for a feature level that this release does not support.
  */
 public final class DataMachine {
 

@@ -6,8 +6,8 @@ import io.takhin.daemon.core.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member that the body of every snapshot has at every feature level, so that a release can recognise an unsupported
- * one.
+ * The feature level in the body of a snapshot. Every level has this JSON member, so that a release can recognise a
+ * snapshot that it does not support before it parses the rest.
  *
  * @param featureLevel the level that the body needs, null for the first one
  */

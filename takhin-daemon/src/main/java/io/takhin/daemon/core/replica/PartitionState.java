@@ -1,8 +1,8 @@
 package io.takhin.daemon.core.replica;
 
 /**
- * The state of a partition according to its Raft group's log: the next entry is checked against it, and every replica's
- * files reach it.
+ * The state of a partition according to its data group's log. The next entry is checked against it, and the partition's
+ * log on every replica is brought to these offsets.
  *
  * @param endOffset the offset after the last record
  * @param producers the state of its producers

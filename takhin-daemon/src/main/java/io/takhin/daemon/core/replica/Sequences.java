@@ -4,8 +4,8 @@ package io.takhin.daemon.core.replica;
 final class Sequences {
 
     /**
-     * Distance up to which numbers before another one count as earlier: half of the range, because numbers further away
-     * could as well be later ones.
+     * A sequence number counts as earlier than another if it is at most this far before it. That is half of the range,
+     * because the numbers wrap around.
      */
     static final int BEFORE_MAX = 1 << 30;
 

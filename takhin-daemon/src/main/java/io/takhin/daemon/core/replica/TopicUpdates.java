@@ -5,13 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that give a data group the topics of the metadata. Pure. */
+/** Computes the commands that bring the topics of a data group in line with the metadata. Pure. */
 public final class TopicUpdates {
 
     private TopicUpdates() {}
 
     /**
-     * What a group lacks of the metadata at an index, or has beyond it.
+     * Returns the commands that open or update the topics that a data group lacks, and drop those that it has beyond
+     * the metadata at an index.
      *
      * @param release a release that supports the metadata's feature level, null if unknown
      */

@@ -43,11 +43,11 @@ public final class SecurityMachine {
     private static final int FORMER_ACLS_MAX = 10_000;
 
     /** Maximum number of valid tokens. */
-    @Limit(of = "Tokens of the admin RPC", value = "a new one ends one of the user who has the most")
+    @Limit(of = "Tokens of the admin RPC", value = "a new one revokes one of the user who has the most")
     public static final int TOKENS_MAX = 10_000;
 
     /** Maximum number of valid tokens of a user. */
-    @Limit(of = "Tokens of one user", value = "a new one ends the one that would expire first")
+    @Limit(of = "Tokens of one user", value = "a new one revokes the one that would expire first")
     public static final int USER_TOKENS_MAX = 100;
 
     private static final int JOIN_TOKENS_MAX = 1000;

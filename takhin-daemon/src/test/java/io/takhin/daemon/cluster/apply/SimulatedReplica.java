@@ -179,7 +179,7 @@ final class SimulatedReplica implements RaftGroupMachine.History {
             try {
                 copied = state.install(query -> {
                             var answer = leader.query(query);
-                            // All questions but the first are asked under the lock.
+                            // All requests but the first are sent under the lock.
                             locked = true;
                             return answer;
                         })

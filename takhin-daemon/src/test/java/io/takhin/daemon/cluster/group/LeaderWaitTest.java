@@ -62,7 +62,7 @@ class LeaderWaitTest {
     }
 
     @Test
-    void noRefusalWaitsForGood() throws Exception {
+    void noRefusalWaitsForever() throws Exception {
         assertEquals(REFUSAL, awaited(REFUSAL).get(30, TimeUnit.SECONDS));
     }
 

@@ -63,7 +63,7 @@ class MetadataMachineTest {
     }
 
     @Test
-    void spreadsPartitionsRoundTheGroupsAndGoesOnThereWhenTheyGrow() {
+    void spreadsPartitionsRoundTheGroupsAndContinuesThereWhenTheyGrow() {
         // When
         var grown = after(WITH_ORDERS, new AddPartitions(ORDERS, 6));
 
