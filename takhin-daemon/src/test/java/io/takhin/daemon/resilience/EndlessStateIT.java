@@ -77,7 +77,7 @@ class EndlessStateIT {
     private static final int REQUESTS_MAX = 100_000;
 
     /** With all partitions they are more than the node keeps, so that the first ones are evicted. */
-    private static final int PRODUCERS = 14_000;
+    private static final int PRODUCERS = 9_500;
 
     @TempDir
     private Path directory;
@@ -260,12 +260,13 @@ class EndlessStateIT {
                 .build();
     }
 
+    /** Ids that are far apart take the most memory. */
     private static AbstractRequest newProducer(int number) {
         var partitions = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new PartitionProduceData()
                         .setIndex(partition)
                         .setRecords(MemoryRecords.withIdempotentRecords(
-                                Compression.NONE, 1_000_000 + number, (short) 0, 0, new SimpleRecord(new byte[1]))))
+                                Compression.NONE, (number + 1L) << 49, (short) 0, 0, new SimpleRecord(new byte[1]))))
                 .toList();
         var topics = new TopicProduceDataCollection();
         topics.add(new TopicProduceData().setName(TOPIC).setPartitionData(partitions));
