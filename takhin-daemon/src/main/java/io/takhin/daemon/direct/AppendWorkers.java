@@ -1,6 +1,7 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.common.net.BytePool;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Appended;
@@ -67,7 +68,10 @@ final class AppendWorkers {
     }
 
     CompletableFuture<Outcome<Appended>> append(DirectPartition partition, AppendRequest request) {
-        int bytes = request.batches().remaining();
+        // A large request is counted by its listener, in memory of its own; it must not fill the queue for all others.
+        int bytes = request.batches().remaining() > BatchFormat.LARGE_BYTES
+                ? 0
+                : request.batches().remaining();
         if (bytes > queued.bytesMax()) {
             return answered(
                     Reason.RECORD_TOO_LARGE,

@@ -1,16 +1,13 @@
 package io.takhin.daemon.cluster;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.BackendContractTest;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.RecordedFaults;
-import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.PartitionLeader;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
@@ -40,29 +37,6 @@ class RaftBackendIT extends BackendContractTest {
         RaftFixture.await(
                 "ready", Duration.ofSeconds(20), () -> backend.cluster().ready());
         return backend;
-    }
-
-    @Test
-    void storesBatchesThatNoEntryOfARaftLogHolds() {
-        // Given
-        var large = new NewTopic("large", 1, 1, Map.of("max.message.bytes", String.valueOf(100 << 20)));
-        var partition = Records.done(
-                        backend().createTopic(large, ChangeOptions.DEFAULT).join())
-                .partition(0);
-
-        // When
-        var stored = backend()
-                .append(partition, Records.durable(Records.batch("x".repeat(9 << 20))))
-                .join();
-        var refused = backend()
-                .append(partition, Records.durable(Records.batch("x".repeat(BatchFormat.BYTES_MAX))))
-                .join();
-
-        // Then
-        Assertions.assertEquals(1, Records.done(stored).endOffsetExclusive());
-        var rejected = Assertions.assertInstanceOf(Outcome.Rejected.class, refused);
-        Assertions.assertEquals(
-                Rejection.Reason.RECORD_TOO_LARGE, rejected.rejection().reason());
     }
 
     @Test

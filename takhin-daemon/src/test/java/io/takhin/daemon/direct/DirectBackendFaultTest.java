@@ -528,5 +528,6 @@ class DirectBackendFaultTest {
                 "the cluster would have 11 partitions, but node 1 can host only 10: raise vm.max_map_count",
                 rejection.message());
         done(served.createTopic(new NewTopic("third", 4, 1, Map.of()), ChangeOptions.DEFAULT));
+        done(served.createTopic(new NewTopic("__consumer_offsets", 50, 1, Map.of()), ChangeOptions.DEFAULT));
     }
 }

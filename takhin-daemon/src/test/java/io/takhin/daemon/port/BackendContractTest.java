@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -737,5 +738,20 @@ public abstract class BackendContractTest implements TransactionContract {
         for (var name : created) {
             done(backend.topic(name, ChangeOptions.DEFAULT.timeout()));
         }
+    }
+
+    @Test
+    void storesBatchesUpToTheLimitForAllTopics() throws Exception {
+        // Given
+        var large = new NewTopic("large", 1, 1, Map.of("max.message.bytes", String.valueOf(100 << 20)));
+        var partition = done(backend.createTopic(large, ChangeOptions.DEFAULT)).partition(0);
+
+        // When
+        var stored = done(backend.append(partition, durable(batch("x".repeat(64 << 20)))));
+        var refusal = refused(backend.append(partition, durable(batch("x".repeat(BatchFormat.BYTES_MAX)))));
+
+        // Then
+        assertEquals(1, stored.endOffsetExclusive());
+        assertEquals(Reason.RECORD_TOO_LARGE, refusal);
     }
 }
