@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares the speed of `takhin snapshot save` with a copy of the logs by cp and sync, alternately and on the same disk. As root, the page cache
+# Compares the speed of `takhin backup create` with a copy of the logs by cp and sync, alternately and on the same disk. As root, the page cache
 # is emptied before each, so that both read from the disk.
 #   backup.sh [MIB] [RUNS]     default: 3000 MiB in 6 topics, 3 runs
 # The daemon runs in a heap of 512 MiB unless TAKHIN_JAVA_OPTS says otherwise. Prints a line per run, then the median of the ratios.
@@ -21,7 +21,7 @@ done
 bytes=$(du -sb "$bench_dir/node/logs" | cut -f1)
 
 copy() { cp -r "$bench_dir/node/logs" "$bench_dir/copy" && sync; }
-save() { "$takhin" snapshot save "$bench_dir/backup.tks" >/dev/null 2>"$bench_dir/save.log" || die "$(tail "$bench_dir/save.log")"; }
+save() { "$takhin" backup create "$bench_dir/backup" >/dev/null 2>"$bench_dir/save.log" || die "$(tail "$bench_dir/save.log")"; }
 
 # Runs a step and prints its duration in ms. The command's own files are read before.
 timed() {
@@ -39,7 +39,7 @@ mbps() { awk -v b="$bytes" -v ms="$1" 'BEGIN{printf "%.0f", b / 1e3 / ms}'; }
 save # The first one after a start takes longer, because the node verifies all records.
 printf '%-4s %10s %10s %6s %17s %9s\n' run copy_MB/s save_MB/s ratio daemon_cpu_ms/MB peak_MiB
 for ((run = 1; run <= runs; run++)); do
-  rm -rf "$bench_dir/backup.tks"
+  rm -rf "$bench_dir/backup"
   copied=$(timed copy)
   rm -rf "$bench_dir/copy"
   cpu=$(cpu_ms "$daemon")

@@ -8,7 +8,7 @@
 # What may follow a path of words: groups and commands.
 _takhin_words() {
   case $1 in
-    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug members add-voter add-learner promote remove-server set-voters leader server user acl quota security login logout token serve init backup snapshot recover context config repl batch help completion schema version' ;;
+    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug members add-voter add-learner promote remove-server set-voters leader server user acl quota security login logout token serve init snapshot backup recover context config repl batch help completion schema version' ;;
     'format') REPLY='check' ;;
     'topic') REPLY='create list describe alter add-partitions trim delete' ;;
     'group') REPLY='list describe lag seek delete' ;;
@@ -23,8 +23,8 @@ _takhin_words() {
     'quota') REPLY='set list' ;;
     'security') REPLY='status ca new-cluster join-token close open' ;;
     'token') REPLY='create list revoke' ;;
-    'backup') REPLY='status list verify restore-topic restore' ;;
-    'snapshot') REPLY='create save inspect verify restore' ;;
+    'snapshot') REPLY='create' ;;
+    'backup') REPLY='status create list verify restore-topic restore' ;;
     'recover') REPLY='group inspect force rejoin' ;;
     'context') REPLY='add use list show remove' ;;
     'config') REPLY='explain validate schema' ;;
@@ -99,16 +99,13 @@ _takhin_options() {
     'serve') REPLY='--config --dev --id --data-dir --kafka --admin --raft --initial-voters --cluster-key-file --join-file --insecure --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'init') REPLY='--cluster-id --config --id --data-dir --raft --convert --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'server reset') REPLY='--data-dir --force --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'backup status') REPLY='--max-age --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'snapshot create') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'snapshot save') REPLY='--resume --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'snapshot inspect') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'snapshot verify') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'snapshot restore') REPLY='--data-dir --id --raft --config --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'backup list') REPLY='--topics --cluster --key-file --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'backup verify') REPLY='--to --cluster --key-file --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'backup restore-topic') REPLY='--as --to --cluster --key-file --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'backup restore') REPLY='--to --data-dir --id --raft --config --cluster --key-file --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup status') REPLY='--max-age --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup create') REPLY='--key-file --resume --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup list') REPLY='--points --topics --partitions --to --cluster --timeline --key-file --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup verify') REPLY='--restore --to --cluster --timeline --key-file --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup restore-topic') REPLY='--as --to --cluster --timeline --key-file --allow-incomplete --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup restore') REPLY='--to --data-dir --id --raft --config --cluster --timeline --key-file --allow-incomplete --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover group') REPLY='--allow-empty --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover inspect') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover force') REPLY='--data-dir --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
@@ -174,18 +171,19 @@ _takhin_value() {
     'token create --ttl') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'server reset --data-dir') REPLY='directory' ;;
     'backup status --max-age') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
-    'snapshot restore --data-dir') REPLY='directory' ;;
-    'snapshot restore --id') REPLY='' ;;
-    'snapshot restore --raft') REPLY='' ;;
-    'snapshot restore --config') REPLY='file' ;;
+    'backup create --key-file') REPLY='file' ;;
+    'backup list --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'backup list --cluster') REPLY='' ;;
+    'backup list --timeline') REPLY='' ;;
     'backup list --key-file') REPLY='file' ;;
     'backup verify --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'backup verify --cluster') REPLY='' ;;
+    'backup verify --timeline') REPLY='' ;;
     'backup verify --key-file') REPLY='file' ;;
     'backup restore-topic --as') REPLY='' ;;
     'backup restore-topic --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'backup restore-topic --cluster') REPLY='' ;;
+    'backup restore-topic --timeline') REPLY='' ;;
     'backup restore-topic --key-file') REPLY='file' ;;
     'backup restore --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'backup restore --data-dir') REPLY='directory' ;;
@@ -193,6 +191,7 @@ _takhin_value() {
     'backup restore --raft') REPLY='' ;;
     'backup restore --config') REPLY='file' ;;
     'backup restore --cluster') REPLY='' ;;
+    'backup restore --timeline') REPLY='' ;;
     'backup restore --key-file') REPLY='file' ;;
     'recover force --data-dir') REPLY='directory' ;;
     'recover rejoin --data-dir') REPLY='directory' ;;
@@ -289,11 +288,12 @@ _takhin_argument() {
     'acl deny 2') REPLY='topic' ;;
     'quota set '*) REPLY='producer_byte_rate= consumer_byte_rate= request_percentage= controller_mutation_rate= connection_creation_rate=' ;;
     'snapshot create 0') REPLY='server' ;;
-    'snapshot save 0') REPLY='file' ;;
-    'snapshot inspect 0') REPLY='file' ;;
-    'snapshot verify 0') REPLY='file' ;;
-    'snapshot restore 0') REPLY='file' ;;
+    'backup create 0') REPLY='file' ;;
+    'backup list 0') REPLY='file' ;;
+    'backup verify 0') REPLY='file' ;;
+    'backup restore-topic 0') REPLY='file' ;;
     'backup restore-topic 1') REPLY='topic' ;;
+    'backup restore 0') REPLY='file' ;;
     'recover inspect '*) REPLY='directory+' ;;
     'context use 0') REPLY='context' ;;
     'context show 0') REPLY='context' ;;

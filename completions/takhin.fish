@@ -39,8 +39,8 @@ function __takhin_words
                 'token' 'create and revoke access tokens' \
                 'serve' 'run the daemon' \
                 'init' 'prepare the data directory of a new cluster\'s first node' \
-                'backup' 'list, verify and restore continuous backups' \
-                'snapshot' 'take Raft snapshots; save, verify and restore backups' \
+                'snapshot' 'take Raft snapshots' \
+                'backup' 'create, verify and restore backups' \
                 'recover' 'recover after a permanent loss of the quorum' \
                 'context' 'name clusters and switch between them' \
                 'config' 'show, check and document settings' \
@@ -123,20 +123,17 @@ function __takhin_words
                 'create' 'create a token for scripts' \
                 'list' 'list valid tokens, including logins' \
                 'revoke' 'revoke a token immediately'
-        case 'backup'
-            printf '%s\t%s\n' \
-                'status' 'show how old the newest state is that can be restored' \
-                'list' 'list the clusters, times and topics of a backup' \
-                'verify' 'read a continuous backup and verify it' \
-                'restore-topic' 'restore one topic into a running cluster' \
-                'restore' 'create a new cluster from a continuous backup'
         case 'snapshot'
             printf '%s\t%s\n' \
-                'create' 'write a snapshot on the nodes now' \
-                'save' 'save all topics and records to a backup file' \
-                'inspect' 'list the contents of a snapshot file' \
-                'verify' 'verify every checksum of a snapshot file' \
-                'restore' 'create a new cluster from a snapshot file'
+                'create' 'write a snapshot on the nodes now'
+        case 'backup'
+            printf '%s\t%s\n' \
+                'status' 'show the age of the newest restore point' \
+                'create' 'back up a cluster to a directory, bucket or archive' \
+                'list' 'list the restore points and topics of a backup' \
+                'verify' 'verify a backup, or rehearse its restore' \
+                'restore-topic' 'restore one topic into a running cluster' \
+                'restore' 'create a new cluster from a restore point'
         case 'recover'
             printf '%s\t%s\n' \
                 'group' 'recover partitions that permanently lost their majority' \
@@ -1088,20 +1085,6 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-cluster' 'allow changes in this protected context' \
                 '--help' 'print this help'
-        case 'backup status'
-            printf '%s\t%s\n' \
-                '--max-age' 'also fail if the newest restorable state is older, e.g. 5m' \
-                '--watch' 'repeat it every 2s until Ctrl-C' \
-                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
-                '--context' 'use the cluster of this context (default: the current context)' \
-                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
-                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
-                '--color' 'when to use colours: auto, always or never (default: auto)' \
-                '--quiet' 'print no notes and no progress' \
-                '--verbose' 'print the stack trace of a failure' \
-                '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
-                '--help' 'print this help'
         case 'snapshot create'
             printf '%s\t%s\n' \
                 '--dry-run' 'show how far the nodes are without changing anything; same exit codes' \
@@ -1115,9 +1098,10 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-cluster' 'allow changes in this protected context' \
                 '--help' 'print this help'
-        case 'snapshot save'
+        case 'backup status'
             printf '%s\t%s\n' \
-                '--resume' 'continue a snapshot that was interrupted, from FILE.partial' \
+                '--max-age' 'also fail if the newest restore point is older, e.g. 5m' \
+                '--watch' 'repeat it every 2s until Ctrl-C' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -1128,37 +1112,10 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-cluster' 'allow changes in this protected context' \
                 '--help' 'print this help'
-        case 'snapshot inspect'
+        case 'backup create'
             printf '%s\t%s\n' \
-                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
-                '--context' 'use the cluster of this context (default: the current context)' \
-                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
-                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
-                '--color' 'when to use colours: auto, always or never (default: auto)' \
-                '--quiet' 'print no notes and no progress' \
-                '--verbose' 'print the stack trace of a failure' \
-                '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
-                '--help' 'print this help'
-        case 'snapshot verify'
-            printf '%s\t%s\n' \
-                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
-                '--context' 'use the cluster of this context (default: the current context)' \
-                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
-                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
-                '--color' 'when to use colours: auto, always or never (default: auto)' \
-                '--quiet' 'print no notes and no progress' \
-                '--verbose' 'print the stack trace of a failure' \
-                '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
-                '--help' 'print this help'
-        case 'snapshot restore'
-            printf '%s\t%s\n' \
-                '--data-dir' 'the new node\'s data directory, empty or missing' \
-                '--id' 'the new node\'s id' \
-                '--raft' 'the new node\'s Raft address, where other nodes will connect' \
-                '--config' 'the new node\'s configuration file, for raft.dataGroups and raft.dir' \
-                '--dry-run' 'verify the directory and the snapshot without changing anything' \
+                '--key-file' 'encrypt the backup with this key of 64 hexadecimal digits' \
+                '--resume' 'continue an earlier run into the same directory or bucket, and store only what it lacks' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -1171,9 +1128,13 @@ function __takhin_options
                 '--help' 'print this help'
         case 'backup list'
             printf '%s\t%s\n' \
-                '--topics' 'list the topics of a cluster' \
+                '--points' 'list the restore points of a cluster' \
+                '--topics' 'list the topics of a cluster, including deleted ones that can still be restored' \
+                '--partitions' 'list the partitions of a restore point with their offsets' \
+                '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
                 '--cluster' 'the cluster that was backed up, if there are several at the URL' \
-                '--key-file' 'the key of an encrypted backup, as in backup.keyFile' \
+                '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
+                '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
                 '--watch' 'repeat it every 2s until Ctrl-C' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -1187,9 +1148,11 @@ function __takhin_options
                 '--help' 'print this help'
         case 'backup verify'
             printf '%s\t%s\n' \
-                '--to' 'the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)' \
+                '--restore' 'rehearse the restore of one restore point in a temporary directory, and compare the result' \
+                '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
                 '--cluster' 'the cluster that was backed up, if there are several at the URL' \
-                '--key-file' 'the key of an encrypted backup, as in backup.keyFile' \
+                '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
+                '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -1203,9 +1166,11 @@ function __takhin_options
         case 'backup restore-topic'
             printf '%s\t%s\n' \
                 '--as' 'the name of the new topic (default: the same)' \
-                '--to' 'the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)' \
+                '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
                 '--cluster' 'the cluster that was backed up, if there are several at the URL' \
-                '--key-file' 'the key of an encrypted backup, as in backup.keyFile' \
+                '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
+                '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
+                '--allow-incomplete' 'leave out missing and damaged records, and use a copy that was not finished' \
                 '--dry-run' 'verify the topic in the backup without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -1219,13 +1184,15 @@ function __takhin_options
                 '--help' 'print this help'
         case 'backup restore'
             printf '%s\t%s\n' \
-                '--to' 'the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)' \
+                '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
                 '--data-dir' 'the new node\'s data directory, empty or missing' \
                 '--id' 'the new node\'s id' \
                 '--raft' 'the new node\'s Raft address, where other nodes will connect' \
                 '--config' 'the new node\'s configuration file, for raft.dataGroups and raft.dir' \
                 '--cluster' 'the cluster that was backed up, if there are several at the URL' \
-                '--key-file' 'the key of an encrypted backup, as in backup.keyFile' \
+                '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
+                '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
+                '--allow-incomplete' 'leave out missing and damaged records, and use a copy that was not finished' \
                 '--dry-run' 'verify the directory and the backup without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -1572,21 +1539,21 @@ function __takhin_value
             echo 'directory'
         case 'backup status --max-age'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
-        case 'snapshot restore --data-dir'
-            echo 'directory'
-        case 'snapshot restore --id'
-            echo ''
-        case 'snapshot restore --raft'
-            echo ''
-        case 'snapshot restore --config'
+        case 'backup create --key-file'
             echo 'file'
+        case 'backup list --to'
+            echo '100ms 1s 10s 30s 1m 5m 1h 1d'
         case 'backup list --cluster'
+            echo ''
+        case 'backup list --timeline'
             echo ''
         case 'backup list --key-file'
             echo 'file'
         case 'backup verify --to'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
         case 'backup verify --cluster'
+            echo ''
+        case 'backup verify --timeline'
             echo ''
         case 'backup verify --key-file'
             echo 'file'
@@ -1595,6 +1562,8 @@ function __takhin_value
         case 'backup restore-topic --to'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
         case 'backup restore-topic --cluster'
+            echo ''
+        case 'backup restore-topic --timeline'
             echo ''
         case 'backup restore-topic --key-file'
             echo 'file'
@@ -1609,6 +1578,8 @@ function __takhin_value
         case 'backup restore --config'
             echo 'file'
         case 'backup restore --cluster'
+            echo ''
+        case 'backup restore --timeline'
             echo ''
         case 'backup restore --key-file'
             echo 'file'
@@ -1796,16 +1767,18 @@ function __takhin_argument
             echo 'producer_byte_rate= consumer_byte_rate= request_percentage= controller_mutation_rate= connection_creation_rate='
         case 'snapshot create 0'
             echo 'server'
-        case 'snapshot save 0'
+        case 'backup create 0'
             echo 'file'
-        case 'snapshot inspect 0'
+        case 'backup list 0'
             echo 'file'
-        case 'snapshot verify 0'
+        case 'backup verify 0'
             echo 'file'
-        case 'snapshot restore 0'
+        case 'backup restore-topic 0'
             echo 'file'
         case 'backup restore-topic 1'
             echo 'topic'
+        case 'backup restore 0'
+            echo 'file'
         case 'recover inspect *'
             echo 'directory+'
         case 'context use 0'

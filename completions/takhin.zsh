@@ -40,8 +40,8 @@ _takhin_words() {
         'token:create and revoke access tokens'
         'serve:run the daemon'
         'init:prepare the data directory of a new cluster'\''s first node'
-        'backup:list, verify and restore continuous backups'
-        'snapshot:take Raft snapshots; save, verify and restore backups'
+        'snapshot:take Raft snapshots'
+        'backup:create, verify and restore backups'
         'recover:recover after a permanent loss of the quorum'
         'context:name clusters and switch between them'
         'config:show, check and document settings'
@@ -154,22 +154,19 @@ _takhin_words() {
         'revoke:revoke a token immediately'
       )
       ;;
-    ('backup')
-      reply=(
-        'status:show how old the newest state is that can be restored'
-        'list:list the clusters, times and topics of a backup'
-        'verify:read a continuous backup and verify it'
-        'restore-topic:restore one topic into a running cluster'
-        'restore:create a new cluster from a continuous backup'
-      )
-      ;;
     ('snapshot')
       reply=(
         'create:write a snapshot on the nodes now'
-        'save:save all topics and records to a backup file'
-        'inspect:list the contents of a snapshot file'
-        'verify:verify every checksum of a snapshot file'
-        'restore:create a new cluster from a snapshot file'
+      )
+      ;;
+    ('backup')
+      reply=(
+        'status:show the age of the newest restore point'
+        'create:back up a cluster to a directory, bucket or archive'
+        'list:list the restore points and topics of a backup'
+        'verify:verify a backup, or rehearse its restore'
+        'restore-topic:restore one topic into a running cluster'
+        'restore:create a new cluster from a restore point'
       )
       ;;
     ('recover')
@@ -1258,22 +1255,6 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
-    ('backup status')
-      reply=(
-        '--max-age:also fail if the newest restorable state is older, e.g. 5m'
-        '--watch:repeat it every 2s until Ctrl-C'
-        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
-        '--context:use the cluster of this context (default: the current context)'
-        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
-        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
-        '--color:when to use colours: auto, always or never (default: auto)'
-        '--quiet:print no notes and no progress'
-        '--verbose:print the stack trace of a failure'
-        '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
-        '--help:print this help'
-      )
-      ;;
     ('snapshot create')
       reply=(
         '--dry-run:show how far the nodes are without changing anything; same exit codes'
@@ -1289,9 +1270,10 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
-    ('snapshot save')
+    ('backup status')
       reply=(
-        '--resume:continue a snapshot that was interrupted, from FILE.partial'
+        '--max-age:also fail if the newest restore point is older, e.g. 5m'
+        '--watch:repeat it every 2s until Ctrl-C'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -1304,41 +1286,10 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
-    ('snapshot inspect')
+    ('backup create')
       reply=(
-        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
-        '--context:use the cluster of this context (default: the current context)'
-        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
-        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
-        '--color:when to use colours: auto, always or never (default: auto)'
-        '--quiet:print no notes and no progress'
-        '--verbose:print the stack trace of a failure'
-        '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
-        '--help:print this help'
-      )
-      ;;
-    ('snapshot verify')
-      reply=(
-        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
-        '--context:use the cluster of this context (default: the current context)'
-        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
-        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
-        '--color:when to use colours: auto, always or never (default: auto)'
-        '--quiet:print no notes and no progress'
-        '--verbose:print the stack trace of a failure'
-        '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
-        '--help:print this help'
-      )
-      ;;
-    ('snapshot restore')
-      reply=(
-        '--data-dir:the new node'\''s data directory, empty or missing'
-        '--id:the new node'\''s id'
-        '--raft:the new node'\''s Raft address, where other nodes will connect'
-        '--config:the new node'\''s configuration file, for raft.dataGroups and raft.dir'
-        '--dry-run:verify the directory and the snapshot without changing anything'
+        '--key-file:encrypt the backup with this key of 64 hexadecimal digits'
+        '--resume:continue an earlier run into the same directory or bucket, and store only what it lacks'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -1353,9 +1304,13 @@ _takhin_options() {
       ;;
     ('backup list')
       reply=(
-        '--topics:list the topics of a cluster'
+        '--points:list the restore points of a cluster'
+        '--topics:list the topics of a cluster, including deleted ones that can still be restored'
+        '--partitions:list the partitions of a restore point with their offsets'
+        '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
         '--cluster:the cluster that was backed up, if there are several at the URL'
-        '--key-file:the key of an encrypted backup, as in backup.keyFile'
+        '--timeline:the timeline, if a copy of the cluster has written to the same backup'
+        '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--watch:repeat it every 2s until Ctrl-C'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1371,9 +1326,11 @@ _takhin_options() {
       ;;
     ('backup verify')
       reply=(
-        '--to:the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)'
+        '--restore:rehearse the restore of one restore point in a temporary directory, and compare the result'
+        '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
         '--cluster:the cluster that was backed up, if there are several at the URL'
-        '--key-file:the key of an encrypted backup, as in backup.keyFile'
+        '--timeline:the timeline, if a copy of the cluster has written to the same backup'
+        '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -1389,9 +1346,11 @@ _takhin_options() {
     ('backup restore-topic')
       reply=(
         '--as:the name of the new topic (default: the same)'
-        '--to:the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)'
+        '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
         '--cluster:the cluster that was backed up, if there are several at the URL'
-        '--key-file:the key of an encrypted backup, as in backup.keyFile'
+        '--timeline:the timeline, if a copy of the cluster has written to the same backup'
+        '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
+        '--allow-incomplete:leave out missing and damaged records, and use a copy that was not finished'
         '--dry-run:verify the topic in the backup without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1407,13 +1366,15 @@ _takhin_options() {
       ;;
     ('backup restore')
       reply=(
-        '--to:the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)'
+        '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
         '--data-dir:the new node'\''s data directory, empty or missing'
         '--id:the new node'\''s id'
         '--raft:the new node'\''s Raft address, where other nodes will connect'
         '--config:the new node'\''s configuration file, for raft.dataGroups and raft.dir'
         '--cluster:the cluster that was backed up, if there are several at the URL'
-        '--key-file:the key of an encrypted backup, as in backup.keyFile'
+        '--timeline:the timeline, if a copy of the cluster has written to the same backup'
+        '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
+        '--allow-incomplete:leave out missing and damaged records, and use a copy that was not finished'
         '--dry-run:verify the directory and the backup without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1760,18 +1721,19 @@ _takhin_value() {
     ('token create --ttl') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('server reset --data-dir') REPLY='directory' ;;
     ('backup status --max-age') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
-    ('snapshot restore --data-dir') REPLY='directory' ;;
-    ('snapshot restore --id') REPLY='' ;;
-    ('snapshot restore --raft') REPLY='' ;;
-    ('snapshot restore --config') REPLY='file' ;;
+    ('backup create --key-file') REPLY='file' ;;
+    ('backup list --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('backup list --cluster') REPLY='' ;;
+    ('backup list --timeline') REPLY='' ;;
     ('backup list --key-file') REPLY='file' ;;
     ('backup verify --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('backup verify --cluster') REPLY='' ;;
+    ('backup verify --timeline') REPLY='' ;;
     ('backup verify --key-file') REPLY='file' ;;
     ('backup restore-topic --as') REPLY='' ;;
     ('backup restore-topic --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('backup restore-topic --cluster') REPLY='' ;;
+    ('backup restore-topic --timeline') REPLY='' ;;
     ('backup restore-topic --key-file') REPLY='file' ;;
     ('backup restore --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('backup restore --data-dir') REPLY='directory' ;;
@@ -1779,6 +1741,7 @@ _takhin_value() {
     ('backup restore --raft') REPLY='' ;;
     ('backup restore --config') REPLY='file' ;;
     ('backup restore --cluster') REPLY='' ;;
+    ('backup restore --timeline') REPLY='' ;;
     ('backup restore --key-file') REPLY='file' ;;
     ('recover force --data-dir') REPLY='directory' ;;
     ('recover rejoin --data-dir') REPLY='directory' ;;
@@ -1875,11 +1838,12 @@ _takhin_argument() {
     ('acl deny 2') REPLY='topic' ;;
     ('quota set '*) REPLY='producer_byte_rate= consumer_byte_rate= request_percentage= controller_mutation_rate= connection_creation_rate=' ;;
     ('snapshot create 0') REPLY='server' ;;
-    ('snapshot save 0') REPLY='file' ;;
-    ('snapshot inspect 0') REPLY='file' ;;
-    ('snapshot verify 0') REPLY='file' ;;
-    ('snapshot restore 0') REPLY='file' ;;
+    ('backup create 0') REPLY='file' ;;
+    ('backup list 0') REPLY='file' ;;
+    ('backup verify 0') REPLY='file' ;;
+    ('backup restore-topic 0') REPLY='file' ;;
     ('backup restore-topic 1') REPLY='topic' ;;
+    ('backup restore 0') REPLY='file' ;;
     ('recover inspect '*) REPLY='directory+' ;;
     ('context use 0') REPLY='context' ;;
     ('context show 0') REPLY='context' ;;

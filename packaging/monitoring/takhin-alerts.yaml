@@ -53,8 +53,17 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The newest backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old.'
+          summary: 'The newest restore point of {{ $labels.instance }} is {{ $value | humanizeDuration }} old.'
           description: 'takhin backup status shows the reason. Raise the limit if backup.interval is longer.'
+
+      - alert: TakhinRestoreNotRehearsed
+        expr: 'time() - max by (job) (takhin_backup_rehearsal_timestamp_seconds) > 691200'
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'No restore of the backup was rehearsed in the last 8 days.'
+          description: 'Run takhin backup verify URL --restore, and schedule it once a week.'
 
       - alert: TakhinReplicaRepaired
         expr: 'increase(takhin_replicas_repaired_total[1h]) > 0'

@@ -53,7 +53,7 @@ class SecretsIT {
         config explain
         export
         debug bundle --file bundle.zip --yes
-        snapshot save backup.tks
+        backup create backup.zip
         END
         BOB=bob-S3CRET ./takhin apply -f access.yaml --yes >shown/apply 2>&1
         ./takhin login alice --password-file mine/wrong --yes >shown/login 2>&1 || true
@@ -65,12 +65,14 @@ class SecretsIT {
         done
         mkdir bundle
         (cd bundle && unzip -q ../bundle.zip)
-        [ -s backup.tks ] && grep -q 'orders' shown/kcat && grep -q 'login failed' shown/daemon || { cat shown/batch shown/kcat; exit 1; }
+        [ -s backup.zip ] && grep -q 'orders' shown/kcat && grep -q 'login failed' shown/daemon || { cat shown/batch shown/kcat; exit 1; }
 
         token=$(sed 's/.*\\.//' mine/token)
         login=$(grep -rhoE 'takhin_[0-9a-f]+\\.[A-Za-z0-9_-]+' home | head -n 1 | sed 's/.*\\.//')
         key=$(sed -n 2p data/tls/node.pem)
-        places="shown bundle backup.tks /proc/$daemon/environ /proc/$daemon/cmdline"
+        unzip -q backup.zip -d backup
+        for manifest in backup/*/manifests/*; do tail -c +6 $manifest | gzip -dc >>shown/manifests; done
+        places="shown bundle backup /proc/$daemon/environ /proc/$daemon/cmdline"
         grep -rlaF -e S3CRET -e "$token" $places data home || true
         grep -rlaF -e "${login:-no login was stored}" -e "${key:-no key}" -e 'PRIVATE KEY' $places || true
         find data home ! -type s -perm /077 -printf '%M %p\\n'

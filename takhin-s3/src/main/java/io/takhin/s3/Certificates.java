@@ -11,8 +11,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
@@ -53,18 +51,6 @@ final class Certificates {
             throw invalid(file, FileErrors.reason(e), e);
         } catch (GeneralSecurityException e) {
             throw invalid(file, "not a PEM file with certificates", e);
-        }
-    }
-
-    /** Creates sockets that trust these certificates, or those of Java. */
-    static SSLSocketFactory sockets(Optional<TlsTrustManagersProvider> trusted) {
-        try {
-            var context = SSLContext.getInstance("TLS");
-            context.init(
-                    null, trusted.map(TlsTrustManagersProvider::trustManagers).orElse(null), null);
-            return context.getSocketFactory();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
         }
     }
 

@@ -1,12 +1,18 @@
 package io.takhin.s3;
 
 import java.util.Objects;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -15,11 +21,15 @@ final class Clients {
 
     private Clients() {}
 
-    /** Does not connect. Credentials come from the environment, files in {@code ~/.aws} or the machine's role. */
+    /**
+     * Does not connect. Credentials come from the SDK's whole default chain: the environment, web identity, the
+     * profiles in {@code ~/.aws} with their roles and single sign-on, and the role of the container or machine.
+     */
     static S3Client create(Bucket bucket, Limits limits) {
         var client = S3Client.builder()
                 .httpClient(http(limits))
                 .region(region(bucket))
+                .credentialsProvider(credentials())
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 // Other servers may not know the newer checksums. The objects have their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -34,12 +44,27 @@ final class Clients {
         return client.build();
     }
 
+    /**
+     * The default chain tries the next source if one fails. If the environment asks for a role, that would silently use
+     * the role of the machine instead, so the chain ends at the source that is asked for.
+     */
+    private static AwsCredentialsProvider credentials() {
+        if (SdkSystemSetting.AWS_ACCESS_KEY_ID.getStringValue().isEmpty()) {
+            if (SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent()) {
+                return WebIdentityTokenFileCredentialsProvider.create();
+            }
+            var profile = ProfileFile.defaultProfileFile()
+                    .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow());
+            if (profile.flatMap(found -> found.property(ProfileProperty.ROLE_ARN))
+                    .isPresent()) {
+                return ProfileCredentialsProvider.create();
+            }
+        }
+        return DefaultCredentialsProvider.builder().build();
+    }
+
     private static SdkHttpClient http(Limits limits) {
         var trusted = Certificates.ofEnvironment();
-        if (ProxyConfiguration.builder().build().host() == null) {
-            return new LargeWrites(limits.idle(), Certificates.sockets(trusted));
-        }
-        // Only the client's own connections use the proxy of the environment.
         var http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(limits.idle())
                 .socketTimeout(limits.idle());

@@ -3,6 +3,7 @@ package io.takhin.s3;
 import io.takhin.common.error.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
@@ -16,6 +17,7 @@ import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Converts the failures of Amazon's client to those of {@link io.takhin.common.store.ObjectStore}. */
 record Failures(Bucket bucket) {
@@ -33,6 +35,15 @@ record Failures(Bucket bucket) {
             return request.get();
         } catch (AwsServiceException e) {
             var details = e.awsErrorDetails();
+            if (!(e instanceof S3Exception)) {
+                // Another service has refused to issue credentials.
+                throw caused(
+                        denied("no credentials: "
+                                + (details == null
+                                        ? e.getMessage()
+                                        : details.errorCode() + ": " + details.errorMessage())),
+                        e);
+            }
             var code = details == null ? null : details.errorCode();
             if (code == null) {
                 code = e.statusCode() == FORBIDDEN ? "AccessDenied" : "status " + e.statusCode();
@@ -44,6 +55,9 @@ record Failures(Bucket bucket) {
             throw new IOException(server() + " did not answer in time", e);
         } catch (SdkClientException e) {
             throw caused(unanswered(e), e);
+        } catch (UncheckedIOException | IllegalStateException e) {
+            // The SDK reports an unreadable token file or an incomplete profile in this way.
+            throw caused(denied("no credentials: " + e.getMessage()), e);
         }
     }
 

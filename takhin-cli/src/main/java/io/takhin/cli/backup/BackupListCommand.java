@@ -8,164 +8,317 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
-import io.takhin.common.backup.BackupStore;
+import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.DamagedObjectException;
+import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.Timeline;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
-import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** {@code backup list}: which clusters, times and topics can be restored. */
+/** {@code backup list}: which clusters, restore points, topics and partitions a backup has. */
 public final class BackupListCommand implements Command {
 
-    private static final Option<Boolean> TOPICS = Option.flag("--topics", "list the topics of a cluster");
+    private static final Option<Boolean> POINTS = Option.flag("--points", "list the restore points of a cluster");
+    private static final Option<Boolean> TOPICS =
+            Option.flag("--topics", "list the topics of a cluster, including deleted ones that can still be restored");
+    private static final Option<Boolean> PARTITIONS =
+            Option.flag("--partitions", "list the partitions of a restore point with their offsets");
 
     private static final Table<Cluster> CLUSTERS = new Table<Cluster>()
             .left("CLUSTER", Cluster::clusterId)
+            .left("TIMELINE", Cluster::timeline)
             .left("FROM", cluster -> time(cluster.fromMs()))
             .left("TO", cluster -> time(cluster.toMs()))
-            .right("TOPICS", cluster -> cluster.topics().size())
-            .right("SIZE", cluster -> Text.bytes(cluster.bytes()));
+            .right("POINTS", Cluster::points)
+            .right("TOPICS", cluster -> cluster.topicCount() < 0 ? "?" : String.valueOf(cluster.topicCount()))
+            .right("SIZE", cluster -> cluster.topicCount() < 0 ? "?" : Text.bytes(cluster.bytes()))
+            .wideLeft("WRITTEN BY", Cluster::origin);
+
+    private static final Table<Point> OF_POINTS = new Table<Point>()
+            .left("TIME", point -> time(point.timeMs()))
+            .right("SIZE", point -> point.bytes() < 0 ? "?" : Text.bytes(point.bytes()))
+            .left("KEY", Point::keyId)
+            .sentence("NOTE", Point::note);
 
     private static final Table<Topic> OF_TOPICS = new Table<Topic>()
             .left("TOPIC", Topic::name)
             .right("PARTITIONS", Topic::partitions)
             .right("SIZE", topic -> Text.bytes(topic.bytes()))
-            .left("LAST STORED", topic -> time(topic.storedMs()))
+            .left("LAST RESTORE POINT", topic -> time(topic.lastMs()))
             .wideLeft("ID", Topic::id);
 
-    private static final View<Result> VIEW = View.table(Result::clusters, Cluster::clusterId, CLUSTERS);
-
-    private static final View<Result> TOPICS_VIEW =
-            View.table(result -> result.clusters().getFirst().topics(), Topic::name, OF_TOPICS);
+    private static final Table<Partition> OF_PARTITIONS = new Table<Partition>()
+            .left("TOPIC", Partition::topic)
+            .right("PARTITION", Partition::partition)
+            .right("START", Partition::start)
+            .right("END", Partition::end);
 
     @Doc("The backups at a URL.")
-    public record Result(@Doc("One for each cluster.") List<Cluster> clusters) {}
+    public record Result(
+            @Doc("One for each timeline of each cluster.") List<Cluster> clusters,
 
-    @Doc("The backup of a cluster.")
+            @Doc("With --points, the restore points in the order in which they were made.")
+            List<Point> points,
+
+            @Doc("With --topics, the topics by name.") List<Topic> topics,
+            @Doc("With --partitions, the partitions.") List<Partition> partitions) {}
+
+    @Doc("A timeline in the backup of a cluster.")
     public record Cluster(
             @Doc("The cluster's id.") String clusterId,
 
-            @Doc("The oldest time to which it can be restored, in ms since the epoch; 0 if there is none.")
+            @Doc("The timeline's id; empty before the first manifest.")
+            String timeline,
+
+            @Doc("Where its newest writer ran.") String origin,
+
+            @Doc("The time of the oldest restore point, in ms since the epoch; 0 if there is none.")
             long fromMs,
 
-            @Doc("The newest time to which everything is stored, in ms since the epoch; 0 if the first copy is not"
-                    + " complete.")
-            long toMs,
+            @Doc("The time of the newest one.") long toMs,
+            @Doc("The number of restore points.") int points,
 
-            @Doc("The size of the records in bytes.") long bytes,
-            @Doc("Its topics with records, by name.") List<Topic> topics) {}
+            @Doc("The number of topics in the newest one; -1 if it can't be read.")
+            int topicCount,
+
+            @Doc("The size of its records, in bytes.") long bytes,
+
+            @Doc("The most recent gaps between its restore points.")
+            List<Gap> gaps) {}
+
+    @Doc("A restore point.")
+    public record Point(
+            @Doc("Its time, in ms since the epoch.") long timeMs,
+
+            @Doc("The size of its records, in bytes; -1 if it can't be read.")
+            long bytes,
+
+            @Doc("The id of its key, or plain.") String keyId,
+
+            @Doc("Why it was made out of turn, which gaps precede it, or why it can't be read.")
+            String note) {}
 
     @Doc("A topic in a backup.")
     public record Topic(
             @Doc("Its name.") String name,
             @Doc("Its id.") String id,
-            @Doc("The number of partitions with records.") int partitions,
-            @Doc("The size of the records in bytes.") long bytes,
+            @Doc("The number of partitions.") int partitions,
+            @Doc("The size of its records, in bytes.") long bytes,
 
-            @Doc("When records were last stored, in ms since the epoch.")
-            long storedMs) {}
+            @Doc("The time of the last restore point that has it, in ms since the epoch.")
+            long lastMs) {}
+
+    @Doc("A partition in a restore point.")
+    public record Partition(
+            @Doc("Its topic.") String topic,
+            @Doc("Its number.") int partition,
+            @Doc("The first offset.") long start,
+            @Doc("The end offset.") long end) {}
 
     @Override
     public Description description() {
-        return Description.of("backup list", "list the clusters, times and topics of a backup")
-                .details("A cluster can be restored to any time between FROM and TO. Topics that were deleted are"
-                        + " listed as long as a restore can need them.")
+        return Description.of("backup list", "list the restore points and topics of a backup")
+                .details("Reads the manifests, but no records: \"takhin backup verify\" checks that the objects which"
+                        + " they name are there. Warns of gaps, which are records that were deleted before any restore"
+                        + " point had them.")
                 .arguments(BackupSource.URL)
-                .options(TOPICS, BackupSource.CLUSTER, BackupSource.KEY_FILE)
+                .options(
+                        POINTS,
+                        TOPICS,
+                        PARTITIONS,
+                        BackupSource.TO,
+                        BackupSource.CLUSTER,
+                        BackupSource.TIMELINE,
+                        BackupSource.KEY_FILE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.BAD_DATA)
                 .example("takhin backup list s3://backups/takhin", "list the clusters")
-                .example("takhin backup list s3://backups/takhin --topics", "list the topics of the only cluster")
+                .example(
+                        "takhin backup list s3://backups/takhin --points",
+                        "list the restore points of the only cluster")
                 .output(Result.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var clusters = new ArrayList<Cluster>();
-        if (invocation.get(TOPICS) || invocation.get(BackupSource.CLUSTER).isPresent()) {
-            try (var source = BackupSource.open(invocation)) {
-                clusters.add(describe(source.backup()));
-            }
-        } else {
-            var secret = BackupSource.secret(invocation);
-            try (var store = BackupSource.store(invocation)) {
-                for (var id : store.directories("")) {
-                    clusters.add(describe(new BackupStore(store, id, secret)));
-                }
-            }
-            if (clusters.isEmpty()) {
-                throw TakhinException.of(ErrorCode.NOT_FOUND, "there is no backup at this URL");
-            }
+        var details =
+                Stream.of(POINTS, TOPICS, PARTITIONS).filter(invocation::get).toList();
+        if (details.size() > 1) {
+            throw TakhinException.of(ErrorCode.USAGE, "choose one of --points, --topics and --partitions");
         }
-        invocation.print(invocation.get(TOPICS) ? TOPICS_VIEW : VIEW, new Result(clusters));
-    }
-
-    private static Cluster describe(BackupStore backup) throws IOException {
-        var found = new HashMap<TopicId, Topic>();
-        backup.partitions(Optional.empty(), (partition, stored) -> {
-            var objects = stored.histories().values().stream()
-                    .flatMap(history -> history.entrySet().stream())
+        try (var source = new BackupSource(invocation)) {
+            if (details.isEmpty()
+                    && invocation.get(BackupSource.TO).isEmpty()
+                    && invocation.get(BackupSource.TIMELINE).isEmpty()) {
+                var result = new Result(clusters(source), List.of(), List.of(), List.of());
+                invocation.print(View.table(Result::clusters, Cluster::clusterId, CLUSTERS), result);
+                return;
+            }
+            var chosen = source.choose();
+            var key = BackupSource.key(chosen, false);
+            var keys = chosen.timeline().manifests().stream()
+                    .filter(each -> ManifestKey.ORDER.compare(each, key) <= 0)
                     .toList();
-            long bytes = objects.stream()
-                    .mapToLong(object -> object.getValue().bytes())
-                    .sum();
-            long storedMs = objects.stream()
-                    .mapToLong(object -> object.getKey().toMs())
-                    .max()
-                    .orElse(0);
-            found.merge(
-                    partition.topicId(),
-                    new Topic("", partition.topicId().toString(), 1, bytes, storedMs),
-                    (one, other) -> new Topic(
-                            "",
-                            one.id(),
-                            one.partitions() + other.partitions(),
-                            one.bytes() + other.bytes(),
-                            Math.max(one.storedMs(), other.storedMs())));
-        });
-        var times = backup.metadataTimes();
-        var names = names(backup, times, found);
-        var topics = found.values().stream()
-                .map(topic -> new Topic(
-                        names.getOrDefault(topic.id(), topic.id()),
-                        topic.id(),
-                        topic.partitions(),
-                        topic.bytes(),
-                        topic.storedMs()))
-                .sorted(Comparator.comparing(Topic::name))
-                .toList();
-        long fromMs = times.isEmpty() ? 0 : times.getFirst();
-        return new Cluster(
-                backup.clusterId(),
-                fromMs,
-                BackupStore.newest(backup.progress())
-                        .map(newestMs -> Math.max(fromMs, newestMs))
-                        .orElse(0L),
-                topics.stream().mapToLong(Topic::bytes).sum(),
-                topics);
+            var timeline = chosen.timeline();
+            var result = new Result(
+                    List.of(describe(
+                            source,
+                            chosen.reader(),
+                            new Timeline(timeline.id(), timeline.origin(), timeline.writers(), keys))),
+                    invocation.get(POINTS) ? points(chosen.reader(), keys) : List.of(),
+                    invocation.get(TOPICS) ? topics(chosen.reader(), key, keys) : List.of(),
+                    invocation.get(PARTITIONS) ? partitions(BackupSource.read(chosen, key)) : List.of());
+            invocation.print(view(invocation), result);
+        }
     }
 
-    /** The names by id. Those of deleted topics are in older metadata. */
-    private static Map<String, String> names(BackupStore backup, List<Long> times, Map<TopicId, Topic> topics)
-            throws IOException {
-        var names = new TreeMap<String, String>();
-        for (var time : times.reversed()) {
-            if (names.size() == topics.size()) {
-                break;
-            }
-            backup.metadata(time).cluster().topics().stream()
-                    .filter(topic -> topics.containsKey(TopicId.parse(topic.id())))
-                    .forEach(topic -> names.putIfAbsent(topic.id(), topic.name()));
+    private static View<Result> view(Invocation invocation) {
+        if (invocation.get(POINTS)) {
+            return View.table(Result::points, point -> time(point.timeMs()), OF_POINTS);
         }
-        return names;
+        if (invocation.get(TOPICS)) {
+            return View.table(Result::topics, Topic::name, OF_TOPICS);
+        }
+        return invocation.get(PARTITIONS)
+                ? View.table(Result::partitions, each -> each.topic() + "-" + each.partition(), OF_PARTITIONS)
+                : View.table(Result::clusters, Cluster::clusterId, CLUSTERS);
+    }
+
+    private static List<Cluster> clusters(BackupSource source) throws IOException {
+        var clusters = new ArrayList<Cluster>();
+        for (var id : source.clusters()) {
+            var reader = source.reader(id);
+            var timelines = reader.catalog().timelines();
+            for (var timeline : timelines.isEmpty() ? List.of(new Timeline("", "", Set.of(), List.of())) : timelines) {
+                clusters.add(describe(source, reader, timeline));
+            }
+        }
+        return clusters;
+    }
+
+    private static Cluster describe(BackupSource source, BackupReader reader, Timeline timeline) throws IOException {
+        var id = reader.catalog().clusterId();
+        var points = timeline.points();
+        if (points.isEmpty()) {
+            source.warn("cluster " + id + " has no restore point: its first copy is not complete");
+            return new Cluster(id, timeline.id(), timeline.origin(), 0, 0, 0, -1, 0, List.of());
+        }
+        var key = points.getLast();
+        var newest = Optional.<RestorePoint>empty();
+        try {
+            if (reader.canRead(key.copy())) {
+                newest = Optional.of(reader.read(key));
+            } else {
+                source.warn(
+                        "cluster " + id + " is encrypted with key " + key.copy().keyId() + ": --key-file shows more");
+            }
+        } catch (DamagedObjectException e) {
+            source.warn("the newest restore point of cluster " + id + " can't be restored: " + e.getMessage());
+        }
+        var gaps = newest.stream()
+                .flatMap(point -> point.gaps().stream())
+                .filter(gap -> gap.untilMs() > points.getFirst().timeMs())
+                .toList();
+        gaps.forEach(gap -> source.warn("gap: " + text(gap)));
+        return new Cluster(
+                id,
+                timeline.id(),
+                timeline.origin(),
+                points.getFirst().timeMs(),
+                key.timeMs(),
+                points.size(),
+                newest.map(point -> point.metadata().topics().size()).orElse(-1),
+                newest.map(point -> point.recordBytes(point.metadata().topics()))
+                        .orElse(0L),
+                gaps);
+    }
+
+    /** Describes a gap in a sentence. */
+    static String text(Gap gap) {
+        return (gap.topicDeleted()
+                        ? "topic " + gap.topic() + " was deleted, and any records that it got after "
+                                + Text.time(gap.sinceMs())
+                        : Text.count(gap.records(), "record") + " of " + gap.topic() + " were deleted between "
+                                + Text.time(gap.sinceMs()) + " and " + Text.time(gap.untilMs()) + ", and")
+                + " are in no restore point";
+    }
+
+    private static List<Point> points(BackupReader reader, List<ManifestKey> keys) throws IOException {
+        var points = new TreeMap<ManifestKey, Point>(ManifestKey.ORDER);
+        keys.stream().filter(ManifestKey::complete).forEach(key -> points.put(key, point(key, -1, "needs its key")));
+        reader.forEach(readable(reader, keys), new BackupReader.Visitor() {
+            @Override
+            public void intact(RestorePoint point) {
+                var notes = Stream.concat(
+                        Stream.of(point.facts().reason()).filter(reason -> !reason.isEmpty()),
+                        point.gaps().stream()
+                                .filter(gap -> gap.untilMs() == point.key().timeMs())
+                                .map(gap -> "after a gap in " + gap.topic()));
+                long bytes = point.recordBytes(point.metadata().topics());
+                points.replace(point.key(), point(point.key(), bytes, notes.collect(Collectors.joining("; "))));
+            }
+
+            @Override
+            public void broken(ManifestKey key, DamagedObjectException cause) {
+                points.replace(key, point(key, -1, "can't be restored: " + cause.reason()));
+            }
+        });
+        return List.copyOf(points.values());
+    }
+
+    private static Point point(ManifestKey key, long bytes, String note) {
+        return new Point(key.timeMs(), bytes, key.copy().keyId(), note);
+    }
+
+    private static List<ManifestKey> readable(BackupReader reader, List<ManifestKey> keys) {
+        return keys.stream().filter(key -> reader.canRead(key.copy())).toList();
+    }
+
+    private static List<Topic> topics(BackupReader reader, ManifestKey newest, List<ManifestKey> keys)
+            throws IOException {
+        var _ = reader.open(newest.copy());
+        var topics = new HashMap<String, Topic>();
+        reader.forEach(readable(reader, keys), point -> {
+            for (var topic : point.key().complete() ? point.metadata().topics() : List.<TopicDefinition>of()) {
+                long bytes = point.recordBytes(List.of(topic));
+                topics.put(
+                        topic.id(),
+                        new Topic(
+                                topic.name(),
+                                topic.id(),
+                                topic.partitions(),
+                                bytes,
+                                point.key().timeMs()));
+            }
+        });
+        return topics.values().stream()
+                .sorted(Comparator.comparing(Topic::name).thenComparingLong(Topic::lastMs))
+                .toList();
+    }
+
+    private static List<Partition> partitions(RestorePoint point) {
+        return point.metadata().topics().stream()
+                .flatMap(topic -> RestorePoint.partitionsOf(topic)
+                        .map(id -> new Partition(
+                                topic.name(),
+                                id.partition(),
+                                point.partition(id).start(),
+                                point.partition(id).end())))
+                .toList();
     }
 
     private static String time(long ms) {

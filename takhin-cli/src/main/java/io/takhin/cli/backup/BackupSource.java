@@ -5,127 +5,234 @@ import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
-import io.takhin.cli.console.LibraryLogs;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.security.Secrets;
-import io.takhin.common.backup.BackupMetadata;
+import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.backup.BackupInput;
+import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.BackupSecret;
-import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.Damage;
+import io.takhin.common.backup.DamagedObjectException;
+import io.takhin.common.backup.FullCopy;
+import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.Tasks;
+import io.takhin.common.backup.Timeline;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.store.ObjectStore;
-import io.takhin.common.store.ObjectStores;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/**
- * The backup that a command reads, and the time of the wanted state.
- *
- * @param backup the backup of one cluster in it
- * @param secret the key, if the backup is encrypted
- */
-public record BackupSource(ObjectStore store, BackupStore backup, Optional<BackupSecret> secret)
-        implements AutoCloseable {
+/** The backup that a command reads, and the choice of a restore point in it, as the options describe them. */
+public final class BackupSource implements AutoCloseable {
 
-    /** The URL of the backup. */
+    /** Where the backup is. */
     public static final Argument<String> URL = Argument.one(
             "URL",
-            "the backup: s3://BUCKET/PREFIX or file:///DIRECTORY, as in backup.url",
-            Completes.NOTHING,
+            "the backup: s3://BUCKET/PREFIX, a directory, an archive, or - for an archive on standard input",
+            Completes.FILE,
             Values::text);
 
     /** Which cluster. */
     public static final Option<Optional<String>> CLUSTER = Option.value(
             "--cluster", "ID", "the cluster that was backed up, if there are several at the URL", Values::text);
 
-    /** The key. */
-    public static final Option<Optional<Path>> KEY_FILE =
-            Option.value("--key-file", "FILE", "the key of an encrypted backup, as in backup.keyFile", Path::of);
+    /** Which timeline. */
+    public static final Option<Optional<String>> TIMELINE = Option.value(
+            "--timeline", "ID", "the timeline, if a copy of the cluster has written to the same backup", Values::text);
+
+    /** The keys. */
+    public static final Option<List<Path>> KEY_FILE = Option.list(
+            "--key-file",
+            "FILE",
+            "the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys",
+            Path::of);
 
     /** The time. */
     public static final Option<Optional<Function<InstantSource, Long>>> TO = Option.value(
             "--to",
             "TIME",
-            "the time of the state, e.g. 2026-12-21T14:00:00Z or -5m (default: the newest)",
+            "use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m",
             Values::time);
 
-    /** Nodes store their records at the same interval, but not at the same time. */
-    private static final long USUAL_DIFFERENCE_MS = 2 * 60_000L;
+    /** Whether a restore may leave records out. */
+    public static final Option<Boolean> ALLOW_INCOMPLETE = Option.flag(
+            "--allow-incomplete", "leave out missing and damaged records, and use a copy that was not finished");
 
-    /** The key, if the options name one. */
-    static Optional<BackupSecret> secret(Invocation invocation) throws IOException {
-        var file = invocation.get(KEY_FILE);
-        return file.isPresent() ? Optional.of(BackupSecret.of(Secrets.read(file.get()))) : Optional.empty();
-    }
+    private static final int THREADS = 16;
+    private static final int MISSING_SHOWN = 20;
 
-    /** Opens the store that the URL names. */
-    static ObjectStore store(Invocation invocation) {
-        LibraryLogs.disable();
-        return ObjectStores.open(invocation.get(URL));
-    }
+    private final Invocation invocation;
+    private final ObjectStore store;
+    private final List<BackupSecret> secrets = new ArrayList<>();
+    private final ExecutorService threads = Tasks.pool("takhin-backup-read", THREADS);
 
-    /** Opens the backup that the options name. */
-    public static BackupSource open(Invocation invocation) throws IOException {
-        var secret = secret(invocation);
-        var store = store(invocation);
-        try {
-            return new BackupSource(store, BackupStore.of(store, invocation.get(CLUSTER), secret), secret);
-        } catch (IOException | RuntimeException e) {
-            store.close();
-            throw e;
+    /** Opens the location that the argument names. */
+    public BackupSource(Invocation invocation) throws IOException {
+        this.invocation = invocation;
+        for (var file : invocation.get(KEY_FILE)) {
+            secrets.add(BackupSecret.of(Secrets.read(file)));
         }
+        this.store = BackupLocation.open(invocation, invocation.get(URL));
+    }
+
+    /** A directory for large temporary files. Unlike /tmp, /var/tmp is on a disk. */
+    public static Path temporaryDirectory(Invocation invocation) {
+        var named = invocation.console().env().getOrDefault("TMPDIR", "");
+        var usual = Path.of("/var/tmp");
+        return !named.isEmpty() ? Path.of(named) : Files.isWritable(usual) ? usual : Path.of("/tmp");
     }
 
     /**
-     * The state to restore.
+     * The ids of the clusters that the options leave.
      *
-     * @param timeMs its time, in ms since the epoch
-     * @param metadata the metadata at the time
+     * @throws TakhinException with NOT_FOUND if there is none
      */
-    public record State(long timeMs, BackupMetadata metadata) {}
-
-    /**
-     * The state at the time that the options name, or the newest one.
-     *
-     * @throws TakhinException with NOT_FOUND if there is none at that time
-     */
-    public State state(Invocation invocation) throws IOException {
-        var progress = backup.progress();
-        var newest = BackupStore.newest(progress);
-        var wanted =
-                invocation.get(TO).map(time -> time.apply(invocation.console().clock()));
-        if (wanted.isEmpty() && newest.isEmpty()) {
+    List<String> clusters() throws IOException {
+        var found = Catalog.clusters(store);
+        if (found.isEmpty()) {
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "there is no backup at this URL");
+        }
+        var named = invocation.get(CLUSTER);
+        if (named.isPresent() && !found.contains(named.get())) {
             throw TakhinException.of(
-                    ErrorCode.NOT_FOUND, "the first copy is not complete; restore what there is with --to TIME");
+                    ErrorCode.NOT_FOUND,
+                    "there is no backup of cluster " + named.get() + ", but of " + String.join(", ", found));
         }
-        // Some nodes may have stored their partitions before another one stored the first metadata.
-        long firstMs = backup.metadataTimes().stream().findFirst().orElse(0L);
-        long timeMs = wanted.orElseGet(() -> Math.max(firstMs, newest.orElseThrow()));
-        if (timeMs > newest.orElse(0L)) {
-            invocation.note("not everything is stored until then: the newest complete state is that of "
-                    + newest.map(Text::time).orElse("no time yet"));
-        }
-        progress.forEach(
-                (node, untilMs) -> note(invocation, node, untilMs, timeMs, Collections.max(progress.values())));
-        return new State(timeMs, backup.metadata(timeMs));
+        return named.map(List::of).orElse(found);
     }
 
-    /** Whether a node was down or could not store its records can't be seen in the backup. */
-    private static void note(Invocation invocation, int node, long untilMs, long timeMs, long newestMs) {
-        if (newestMs - untilMs > USUAL_DIFFERENCE_MS) {
-            invocation.note("node " + node + " has stored nothing since " + Text.time(untilMs)
-                    + (untilMs < timeMs
-                            ? ": if it was not down, later records of its partitions are missing"
-                            : ": if it was down, --to " + Text.time(newestMs) + " restores more"));
+    BackupReader reader(String clusterId) throws IOException {
+        return new BackupReader(store, Catalog.read(store, clusterId), secrets, threads);
+    }
+
+    /**
+     * A timeline in the backup of a cluster.
+     *
+     * @param toMs the time that the options name, in ms since the epoch
+     */
+    public record Chosen(BackupReader reader, Timeline timeline, Optional<Long> toMs) {}
+
+    /**
+     * The timeline that the options name, or the only one.
+     *
+     * @throws TakhinException with NOT_FOUND if there is none, with USAGE if there are several
+     */
+    public Chosen choose() throws IOException {
+        var clusters = clusters();
+        if (clusters.size() > 1) {
+            throw TakhinException.of(
+                            ErrorCode.USAGE, "there are backups of several clusters: " + String.join(", ", clusters))
+                    .withHint("name one with --cluster");
         }
+        var reader = reader(clusters.getFirst());
+        var toMs =
+                invocation.get(TO).map(time -> time.apply(invocation.console().clock()));
+        var all = reader.catalog().timelines();
+        if (all.isEmpty()) {
+            throw noRestorePoint();
+        }
+        var timeline = Timelines.choose(all, invocation.get(TIMELINE), toMs);
+        if (all.size() > 1) {
+            warn("the backup has " + all.size() + " timelines; this is " + Timelines.text(timeline));
+        }
+        return new Chosen(reader, timeline, toMs);
+    }
+
+    private static TakhinException noRestorePoint() {
+        return TakhinException.of(
+                ErrorCode.NOT_FOUND, "the backup has no restore point: its first copy is not complete");
+    }
+
+    /**
+     * The manifest that the options select.
+     *
+     * @param incomplete whether the progress of an unfinished copy counts as well
+     * @throws TakhinException with NOT_FOUND if there is none
+     */
+    public static ManifestKey key(Chosen chosen, boolean incomplete) {
+        var points = chosen.timeline.points();
+        return chosen.timeline
+                .at(chosen.toMs, incomplete)
+                .orElseThrow(() -> points.isEmpty()
+                        ? noRestorePoint().withHint("wait for it, or restore what there is with --allow-incomplete")
+                        : TakhinException.of(
+                                        ErrorCode.NOT_FOUND,
+                                        "there is no restore point at or before " + Text.time(chosen.toMs.orElseThrow())
+                                                + ": the oldest is that of "
+                                                + Text.time(points.getFirst().timeMs()))
+                                .withHint("list them with takhin backup list URL --points"));
+    }
+
+    /**
+     * Reads a manifest with its chain.
+     *
+     * @throws TakhinException with BAD_DATA if that is damaged
+     */
+    public static RestorePoint read(Chosen chosen, ManifestKey key) throws IOException {
+        try {
+            return chosen.reader.read(key);
+        } catch (DamagedObjectException e) {
+            throw TakhinException.of(
+                            ErrorCode.BAD_DATA,
+                            "the restore point of " + Text.time(key.timeMs()) + " can't be read: " + e.getMessage(),
+                            e)
+                    .withHint("takhin backup verify URL names the newest intact restore point; restore that with --to");
+        }
+    }
+
+    /**
+     * Prepares to restore some topics of a restore point, and warns of what the user may expect in it but won't find.
+     *
+     * @throws TakhinException with BAD_DATA if the listings show that objects are missing, unless that is allowed
+     */
+    public BackupInput input(Chosen chosen, RestorePoint point, List<TopicDefinition> topics) throws IOException {
+        boolean lenient = invocation.get(ALLOW_INCOMPLETE);
+        var missing = lenient ? List.<Damage>of() : chosen.reader.missing(point, topics);
+        if (!missing.isEmpty()) {
+            var names = point.metadata().names();
+            missing.stream().limit(MISSING_SHOWN).forEach(damage -> warn(damage.text(names)));
+            throw BackupInput.incomplete(point, missing);
+        }
+        if (!secrets.isEmpty() && point.key().copy().keyId().equals(FullCopy.PLAIN)) {
+            warn("this restore point is not encrypted, so the key does not vouch for it");
+        }
+        RestoreWarnings.about(chosen, point, topics).forEach(this::warn);
+        return new BackupInput(chosen.reader, point, topics, lenient);
+    }
+
+    /** Says what a restore has left out, and returns that. */
+    public List<String> leftOut(BackupInput input) {
+        var names = input.point().metadata().names();
+        var lines = Stream.concat(
+                        input.point().facts().unfinished().stream(),
+                        input.skipped().stream().map(damage -> damage.text(names)))
+                .toList();
+        lines.forEach(line -> warn("not restored: " + line));
+        if (!lines.isEmpty()) {
+            warn("transactions and the offsets of consumer groups may not match the restored records");
+        }
+        return lines;
+    }
+
+    /** Prints a warning, even with {@code --quiet}. */
+    public void warn(String line) {
+        invocation.console().err().println("warning: " + Text.printable(line));
     }
 
     @Override
     public void close() {
+        threads.shutdownNow();
         store.close();
     }
 }

@@ -16,16 +16,19 @@ import io.takhin.cli.output.View;
 import io.takhin.cli.probe.NodeClients;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.metrics.BackupMetrics;
+import io.takhin.common.admin.metrics.BackupProgress;
 import io.takhin.common.admin.metrics.NodeMetrics;
+import io.takhin.common.backup.FullCopy;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** {@code backup status}. */
@@ -34,38 +37,32 @@ public record BackupStatusCommand(Clients clients) implements Command {
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Option<Optional<Duration>> MAX_AGE = Option.value(
-            "--max-age", "TIME", "also fail if the newest restorable state is older, e.g. 5m", Values::duration);
+            "--max-age", "TIME", "also fail if the newest restore point is older, e.g. 5m", Values::duration);
 
     private static final Table<Node> NODES = new Table<Node>()
             .left("NODE", Node::id)
-            .left(
-                    "STORED UNTIL",
-                    node -> node.backup() == null ? "" : time(node.backup().untilMs()))
-            .right("WAITING", node -> size(node, BackupMetrics::pendingBytes))
-            .right("RATE", node -> node.backup() == null ? "" : size(node, BackupMetrics::bytesPerSecond) + "/s")
-            .right("STORED", node -> size(node, BackupMetrics::storedBytes))
+            .right(
+                    "RATE",
+                    node -> node.backup() == null
+                            ? ""
+                            : Text.bytes(node.backup().bytesPerSecond()) + "/s")
+            .right(
+                    "STORED",
+                    node -> node.backup() == null
+                            ? ""
+                            : Text.bytes(node.backup().storedBytes()))
             .sentence("PROBLEM", node -> node.problem() == null ? "" : node.problem());
 
-    private static final View<Status> VIEW = new View<>(
-            Status::nodes,
-            status -> status.nodes().stream()
-                    .filter(node -> node.problem() != null)
-                    .map(Node::id)
-                    .toList(),
-            BackupStatusCommand::layout);
+    private static final View<Status> VIEW =
+            new View<>(Status::nodes, BackupStatusCommand::failing, BackupStatusCommand::layout);
 
     @Doc("The state of the cluster's continuous backup.")
     record Status(
             @Doc("Where it is stored.") String url,
 
-            @Doc("Whether it is encrypted with a key of the operator.")
-            boolean encrypted,
+            @Doc("Its restore points, as the metadata leader has observed them.")
+            BackupProgress progress,
 
-            @Doc("The time of the newest state that can be restored, in ms since the epoch; 0 before the first copy"
-                    + " is complete.")
-            long untilMs,
-
-            @Doc("Its age, in ms.") long ageMs,
             @Doc("The nodes that answered.") List<Node> nodes) {}
 
     @Doc("The backup of a node.")
@@ -75,15 +72,15 @@ public record BackupStatusCommand(Clients clients) implements Command {
             @Doc("What it stores; absent if it has no backup.url.") @Nullable
             BackupMetrics backup,
 
-            @Doc("Why it can't store its records; absent without a problem.") @Nullable
+            @Doc("Why the backup does not work on it; absent without a problem.") @Nullable
             String problem) {}
 
     @Override
     public Description description() {
-        return Description.of("backup status", "show how old the newest state is that can be restored")
-                .details("Asks every node what it has stored of the partitions that it leads. WAITING is the size of"
-                        + " the records that are not stored yet. Exits 10 if a node can't store its records. -o name"
-                        + " prints only these nodes.")
+        return Description.of("backup status", "show the age of the newest restore point")
+                .details("Shows the newest restore point whose manifest is stored, when the cluster last found all of"
+                        + " its objects in the store, and when a restore was last rehearsed. Exits 10 if there is no"
+                        + " restore point yet, or if a node reports a problem. -o name prints only these nodes.")
                 .options(MAX_AGE)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONDITION_FALSE)
                 .example("takhin backup status --max-age 5m", "for scripts: would a disaster lose more than 5 minutes?")
@@ -95,20 +92,30 @@ public record BackupStatusCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var status = read(invocation);
         invocation.print(VIEW, status);
-        var failing = status.nodes().stream()
+        var maxAge = invocation.get(MAX_AGE);
+        if (!failing(status).isEmpty()) {
+            throw failed("the backup does not work on node " + String.join(", ", failing(status)));
+        }
+        if (status.progress().ageMs() < 0) {
+            throw failed(
+                    status.progress().node() < 0
+                            ? "no restore point is known: the metadata leader has not reported one"
+                            : "there is no restore point yet: the first copy is not complete");
+        }
+        if (maxAge.isPresent() && status.progress().ageMs() > maxAge.get().toMillis()) {
+            throw failed("the newest restore point is older than " + Text.duration(maxAge.get()));
+        }
+    }
+
+    private static TakhinException failed(String message) {
+        return TakhinException.of(ErrorCode.CONDITION_FALSE, message);
+    }
+
+    private static List<String> failing(Status status) {
+        return status.nodes().stream()
                 .filter(node -> node.problem() != null)
                 .map(Node::id)
                 .toList();
-        if (!failing.isEmpty()) {
-            throw TakhinException.of(
-                    ErrorCode.CONDITION_FALSE, "the backup does not work on node " + String.join(", ", failing));
-        }
-        var maxAge = invocation.get(MAX_AGE);
-        if (maxAge.isPresent() && status.ageMs() > maxAge.get().toMillis()) {
-            throw TakhinException.of(
-                    ErrorCode.CONDITION_FALSE,
-                    "the newest restorable state is older than " + Text.duration(maxAge.get()));
-        }
     }
 
     private Status read(Invocation invocation) throws InterruptedException {
@@ -120,53 +127,61 @@ public record BackupStatusCommand(Clients clients) implements Command {
                     NODE_TIMEOUT,
                     node -> node.call(AdminMethods.METRICS, request, NODE_TIMEOUT))) {
                 if (answer.reply().isPresent()) {
-                    nodes.add(node(answer.reply().get()));
+                    var backup = answer.reply().get().backup();
+                    var problem = backup == null ? "backup.url is not set" : backup.problem();
+                    nodes.add(new Node(answer.reply().get().nodeId(), backup, problem));
                 } else {
                     invocation.note("node " + answer.node().id() + " is missing: " + answer.problem());
                 }
             }
-            var backups = nodes.stream()
-                    .flatMap(node -> Optional.ofNullable(node.backup()).stream())
-                    .toList();
-            if (backups.isEmpty()) {
-                throw TakhinException.of(ErrorCode.NOT_FOUND, "no node stores a backup")
-                        .withHint("set backup.url in the configuration of all nodes");
-            }
-            long untilMs =
-                    backups.stream().mapToLong(BackupMetrics::untilMs).min().orElse(0);
-            long nowMs = invocation.console().clock().millis();
-            return new Status(
-                    backups.getFirst().url(),
-                    backups.getFirst().encrypted(),
-                    untilMs,
-                    Math.max(0, nowMs - untilMs),
-                    nodes);
+            // The writer knows best. The other nodes repeat what it has last told them.
+            var newest = nodes.stream()
+                    .filter(node -> node.backup() != null)
+                    .max(Comparator.comparing(BackupStatusCommand::writes)
+                            .thenComparing(node -> Objects.requireNonNull(node.backup())
+                                    .restorePoints()
+                                    .writer()))
+                    .map(Node::backup)
+                    .orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, "no node stores a backup")
+                            .withHint("set backup.url in the configuration of all nodes"));
+            return new Status(newest.url(), newest.restorePoints(), nodes);
         }
     }
 
-    private static Node node(NodeMetrics metrics) {
-        var backup = metrics.backup();
-        return new Node(metrics.nodeId(), backup, backup == null ? "backup.url is not set" : backup.problem());
+    private static boolean writes(Node node) {
+        return node.backup() != null
+                && node.id().equals(String.valueOf(node.backup().restorePoints().node()));
     }
 
     private static List<Block> layout(Status status, boolean wide) {
-        return List.of(
-                new Block.Fields(List.of(
-                        new Field("Restorable until", time(status.untilMs()) + age(status)),
-                        new Field("Stored in", status.url()),
-                        new Field("Encrypted", status.encrypted() ? "yes" : "no"))),
-                NODES.grid(status.nodes(), wide));
-    }
-
-    private static String age(Status status) {
-        return status.untilMs() == 0 ? "" : " (" + ShortNumbers.span(status.ageMs()) + " ago)";
-    }
-
-    private static String time(long ms) {
-        return ms == 0 ? "first copy incomplete" : Text.time(ms);
-    }
-
-    private static String size(Node node, ToLongFunction<BackupMetrics> size) {
-        return node.backup() == null ? "" : Text.bytes(size.applyAsLong(node.backup()));
+        var progress = status.progress();
+        var fields = new ArrayList<Field>();
+        fields.add(new Field(
+                "Restore point",
+                progress.ageMs() < 0
+                        ? "none"
+                        : Text.time(progress.restorePointMs()) + " (" + ShortNumbers.span(progress.ageMs()) + " ago)"));
+        if (progress.pendingBytes() > 0) {
+            fields.add(new Field("Still to store", Text.bytes(progress.pendingBytes())));
+        }
+        fields.add(new Field("Stored in", status.url()));
+        if (!progress.keyId().isEmpty()) {
+            fields.add(new Field(
+                    "Encrypted", progress.keyId().equals(FullCopy.PLAIN) ? "no" : "with key " + progress.keyId()));
+        }
+        fields.add(new Field("Store checked", progress.checkedMs() == 0 ? "not yet" : Text.time(progress.checkedMs())));
+        fields.add(new Field(
+                "Rehearsed",
+                progress.rehearsedMs() == 0
+                        ? "never: run takhin backup verify URL --restore"
+                        : Text.time(progress.rehearsedMs())));
+        if (progress.otherTimelines() > 0) {
+            fields.add(new Field(
+                    "Timeline",
+                    progress.writer() + ", beside " + progress.otherTimelines()
+                            + " of copies of this cluster: a restore" + " needs --timeline"));
+        }
+        progress.gaps().forEach(gap -> fields.add(new Field("Gap", BackupListCommand.text(gap))));
+        return List.of(new Block.Fields(fields), NODES.grid(status.nodes(), wide));
     }
 }

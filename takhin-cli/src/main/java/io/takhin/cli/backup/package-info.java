@@ -1,4 +1,4 @@
-/** Lists, verifies and restores continuous backups. */
+/** Commands for backups that need no code of the daemon, and the options that all of them share. */
 @NullMarked
 package io.takhin.cli.backup;
 

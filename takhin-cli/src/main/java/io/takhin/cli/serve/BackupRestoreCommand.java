@@ -6,25 +6,40 @@ import io.takhin.cli.command.Description;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
+import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
-import io.takhin.common.backup.BackupInput;
+import io.takhin.cli.progress.ProgressBar;
+import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRestore;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** {@code backup restore}: fills a directory in this process, without a daemon. */
 public final class BackupRestoreCommand implements Command {
 
+    private static final Option<Path> DATA_DIR =
+            Option.required("--data-dir", "DIRECTORY", "the new node's data directory, empty or missing", Path::of);
+    private static final Option<Integer> ID = Option.required("--id", "N", "the new node's id", Values::count);
+    private static final Option<Optional<Path>> CONFIG = Option.value(
+            "--config", "FILE", "the new node's configuration file, for raft.dataGroups and raft.dir", Path::of);
+    private static final Option<String> RAFT = Option.required(
+            "--raft", "HOST:PORT", "the new node's Raft address, where other nodes will connect", Values::endpoint);
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "verify the directory and the backup without changing anything");
+
+    private static final int TOPICS_NAMED = 5;
 
     private static final View<Result> VIEW = View.line(
             Result::directory,
             result -> (result.dryRun() ? "would restore " : "restored ")
                     + Text.decimalBytes(result.bytes()) + " of " + Text.count(result.topics(), "topic") + " into "
-                    + result.directory() + ", as of " + Text.time(result.timeMs()));
+                    + result.directory() + ", as of " + Text.time(result.timeMs())
+                    + (result.missing().isEmpty() ? "" : ", INCOMPLETE"));
 
     @Doc("The result for the directory.")
     public record Result(
@@ -34,30 +49,38 @@ public final class BackupRestoreCommand implements Command {
             @Doc("The id of the new cluster; empty in a dry run.")
             String clusterId,
 
-            @Doc("The time of the state, in ms since the epoch.")
+            @Doc("The time of the restore point, in ms since the epoch.")
             long timeMs,
 
             @Doc("The number of topics.") int topics,
-            @Doc("The size of the record batches in bytes.") long bytes) {}
+            @Doc("The size of the record batches in bytes.") long bytes,
+
+            @Doc("What --allow-incomplete has left out; empty if the restore is complete.")
+            List<String> missing) {}
 
     @Override
     public Description description() {
-        return Description.of("backup restore", "create a new cluster from a continuous backup")
-                .details("Fills an empty directory with the state of a cluster at a time: topics, records, offsets of"
-                        + " consumer groups, configs, users with their passwords, ACLs and quotas. Transactions that"
-                        + " were open are aborted. The node is the only voter of a new cluster with its own id;"
-                        + " \"takhin add-voter\" adds others.")
-                .details("A directory that is not empty is refused, and a damaged backup leaves it empty. After an"
-                        + " interruption, the same command continues if it has the same --to.")
+        return Description.of("backup restore", "create a new cluster from a restore point")
+                .details(
+                        "Fills an empty directory with the newest restore point, or with that of --to for point-in-time"
+                                + " recovery: topics, records,"
+                                + " offsets of consumer groups, configs, users with their passwords, ACLs and quotas."
+                                + " Transactions that were not decided are aborted. The node is the only voter of a new"
+                                + " cluster with its own id; \"takhin add-voter\" adds others.")
+                .details("If anything is missing or damaged, the command names it, exits 12 and leaves the directory"
+                        + " empty, unless --allow-incomplete is given. A directory that is not empty is refused. After"
+                        + " an interruption, the same command continues if it selects the same restore point.")
                 .arguments(BackupSource.URL)
                 .options(
                         BackupSource.TO,
-                        NewNode.DATA_DIR,
-                        NewNode.ID,
-                        NewNode.RAFT,
-                        NewNode.CONFIG,
+                        DATA_DIR,
+                        ID,
+                        RAFT,
+                        CONFIG,
                         BackupSource.CLUSTER,
+                        BackupSource.TIMELINE,
                         BackupSource.KEY_FILE,
+                        BackupSource.ALLOW_INCOMPLETE,
                         DRY_RUN)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.BAD_DATA)
                 .example(
@@ -70,29 +93,55 @@ public final class BackupRestoreCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var directory = invocation.get(NewNode.DATA_DIR);
-        DirectoryRestore.requireEmpty(directory, description().name());
-        try (var source = BackupSource.open(invocation)) {
-            var state = source.state(invocation);
-            try (var input = BackupInput.open(source.backup(), state.metadata(), state.timeMs())) {
-                int topics = input.header().topics().size();
-                if (invocation.get(DRY_RUN)) {
-                    long bytes = NewNode.verify(invocation, input, input.totalBytes());
-                    invocation.print(VIEW, new Result(true, directory.toString(), "", state.timeMs(), topics, bytes));
-                } else {
-                    var restored =
-                            NewNode.restore(invocation, input, Optional.of(state.metadata()), input.totalBytes());
-                    invocation.print(
-                            VIEW,
-                            new Result(
-                                    false,
-                                    directory.toString(),
-                                    restored.clusterId(),
-                                    state.timeMs(),
-                                    topics,
-                                    restored.bytes()));
-                }
+        var directory = invocation.get(DATA_DIR);
+        DirectoryRestore.requireEmpty(directory);
+        var node = DirectoryRestore.Node.of(
+                invocation.get(ID),
+                invocation.get(RAFT),
+                invocation.get(CONFIG),
+                invocation.console().env());
+        try (var source = new BackupSource(invocation)) {
+            var chosen = source.choose();
+            var point =
+                    BackupSource.read(chosen, BackupSource.key(chosen, invocation.get(BackupSource.ALLOW_INCOMPLETE)));
+            var topics = point.metadata().topics();
+            long total = point.recordBytes(topics);
+            boolean dryRun = invocation.get(DRY_RUN);
+            var bar = new ProgressBar(invocation);
+            try (var input = source.input(chosen, point, topics)) {
+                var restored = dryRun
+                        ? DirectoryRestore.dryRun(node, input, bytes -> bar.atBytes("verified", bytes, total))
+                        : DirectoryRestore.restore(
+                                directory, node, input, bytes -> bar.atBytes("restored", bytes, total));
+                bar.clear();
+                warnOfRetention(source, point, invocation.console().clock().millis());
+                invocation.print(
+                        VIEW,
+                        new Result(
+                                dryRun,
+                                directory.toString(),
+                                restored.clusterId(),
+                                point.key().timeMs(),
+                                topics.size(),
+                                restored.bytes(),
+                                source.leftOut(input)));
             }
+        }
+    }
+
+    /** The restored node applies retention like any other, with the defaults of its own configuration. */
+    private static void warnOfRetention(BackupSource source, RestorePoint point, long nowMs) {
+        var defaults = new TreeMap<>(point.metadata().topicDefaults());
+        if (!defaults.isEmpty()) {
+            source.warn("the original had defaults for topics in its configuration file: " + defaults
+                    + "; give the new node the same topics.configs before you start it");
+        }
+        var expired = DirectoryRestore.expiredTopics(point, nowMs);
+        if (!expired.isEmpty()) {
+            source.warn("all records of " + Text.count(expired.size(), "topic") + " are older than retention.ms ("
+                    + String.join(", ", expired.subList(0, Math.min(TOPICS_NAMED, expired.size())))
+                    + "), so the node will delete them: start it with TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL=1d and"
+                    + " raise their retention");
         }
     }
 }

@@ -17,10 +17,11 @@ import io.takhin.cli.record.batch.Codec;
 import io.takhin.cli.record.produce.TopicFill;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
-import io.takhin.common.admin.stream.Frame;
+import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.backup.BackupInput;
+import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -28,13 +29,34 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.kafka.txn.CommittedBatches;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** {@code backup restore-topic}: copies a topic from a backup to a running cluster. */
 public record BackupRestoreTopicCommand(Clients clients) implements Command {
 
     private static final String TRANSACTION_STATE = "__transaction_state";
+    private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
+
+    /** Retention could delete old records at once. */
+    private static final Map<String, String> KEPT = Map.of("retention.ms", "-1", "retention.bytes", "-1");
+
+    /**
+     * While the records are written, nothing may stamp or refuse them, whatever the topic's configs or the cluster's
+     * defaults have become since they were first accepted.
+     */
+    private static final Map<String, String> WHILE_FILLED = Map.of(
+            "message.timestamp.type",
+            "CreateTime",
+            "message.timestamp.before.max.ms",
+            UNLIMITED,
+            "message.timestamp.after.max.ms",
+            UNLIMITED,
+            "cleanup.policy",
+            "delete");
 
     private static final Argument<String> TOPIC =
             Argument.one("TOPIC", "the topic in the backup", Completes.TOPIC, Values::topic);
@@ -47,34 +69,47 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             Result::topic,
             result -> (result.dryRun() ? "would restore " : "restored ")
                     + (result.dryRun() ? Text.decimalBytes(result.bytes()) : Text.count(result.records(), "record"))
-                    + " into topic " + result.topic() + ", as of " + Text.time(result.timeMs()));
+                    + " into topic " + result.topic() + ", as of " + Text.time(result.timeMs())
+                    + (result.missing().isEmpty() ? "" : ", INCOMPLETE"));
 
     @Doc("The result for the topic.")
     public record Result(
             @Doc("Whether this was a dry run.") boolean dryRun,
             @Doc("The new topic.") String topic,
 
-            @Doc("The time of the state, in ms since the epoch.")
+            @Doc("The time of the restore point, in ms since the epoch.")
             long timeMs,
 
             @Doc("The number of records; 0 in a dry run.") long records,
 
             @Doc("The size of the record batches in the backup, in bytes.")
-            long bytes) {}
+            long bytes,
+
+            @Doc("What --allow-incomplete has left out; empty if the restore is complete.")
+            List<String> missing) {}
 
     @Override
     public Description description() {
         return Description.of("backup restore-topic", "restore one topic into a running cluster")
-                .details("Creates a topic with the partitions and configs that it had at a time, and writes its records"
-                        + " with their keys, headers and timestamps, in order. Records of transactions that were not"
+                .details("Creates a topic with the partitions and configs that it had at a restore point, and writes"
+                        + " its records with their keys, headers and timestamps, in order. Without --to, that is the"
+                        + " last restore point that has a topic of this name. Records of transactions that were not"
                         + " committed are omitted. Offsets start at 0.")
                 .details("The new topic has no retention limits, which could delete the records at once. Set them when"
                         + " you have what you need: takhin topic alter NAME --config retention.ms=...")
                 .details("The topic in the backup is verified before anything is changed. After an error, delete the"
                         + " new topic and run the command again.")
                 .arguments(BackupSource.URL, TOPIC)
-                .options(AS, BackupSource.TO, BackupSource.CLUSTER, BackupSource.KEY_FILE, DRY_RUN)
+                .options(
+                        AS,
+                        BackupSource.TO,
+                        BackupSource.CLUSTER,
+                        BackupSource.TIMELINE,
+                        BackupSource.KEY_FILE,
+                        BackupSource.ALLOW_INCOMPLETE,
+                        DRY_RUN)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.NO_LEADER, ExitCode.BAD_DATA)
+                .example("takhin backup restore-topic s3://backups/takhin orders", "undo the deletion of a topic")
                 .example(
                         "takhin backup restore-topic s3://backups/takhin orders --as orders-restored --to"
                                 + " 2026-12-21T14:00:00Z",
@@ -85,54 +120,115 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        try (var source = BackupSource.open(invocation);
+        try (var source = new BackupSource(invocation);
                 var client = clients.open(invocation.globals())) {
-            var state = source.state(invocation);
-            var saved = topic(state, invocation.get(TOPIC))
-                    .orElseThrow(() -> TakhinException.of(
-                                    ErrorCode.NOT_FOUND,
-                                    "the backup has no topic " + invocation.get(TOPIC) + " at "
-                                            + Text.time(state.timeMs()))
-                            .withHint("list its topics with takhin backup list URL --topics"));
+            var chosen = source.choose();
+            var point = point(invocation, source, chosen);
+            var saved = point.metadata().topic(invocation.get(TOPIC)).orElseThrow();
             var name = invocation.get(AS).orElse(saved.name());
-            create(invocation, client, saved, name, true);
+            create(invocation, client, saved, name, Map.of(), true);
+
             var read = new Verified(saved);
-            var coordinator = topic(state, TRANSACTION_STATE);
-            if (coordinator.isPresent()) {
-                read.add(invocation, source, state, coordinator.get());
+            var topics = Stream.concat(point.metadata().topic(TRANSACTION_STATE).stream(), Stream.of(saved))
+                    .toList();
+            List<String> missing;
+            try (var input = source.input(chosen, point, topics)) {
+                read.verify(invocation, input);
+                missing = source.leftOut(input);
             }
-            read.add(invocation, source, state, saved);
-            read.committed.end();
             long records = 0;
             if (!invocation.get(DRY_RUN)) {
-                create(invocation, client, saved, name, false);
-                try (var input = BackupInput.open(source.backup(), state.metadata(), saved, state.timeMs())) {
-                    records = TopicFill.write(
-                            invocation,
-                            client,
-                            name,
-                            () -> read.next(input),
-                            Codec.of(read.codec).orElse(Codec.NONE),
-                            read.bytes);
+                var temporary = new HashMap<>(WHILE_FILLED);
+                temporary.put("max.message.bytes", String.valueOf(BatchFormat.BYTES_MAX));
+                temporary.put("segment.bytes", String.valueOf(Integer.MAX_VALUE));
+                create(invocation, client, saved, name, temporary, false);
+                try (var input = new BackupInput(chosen.reader(), point, List.of(saved), !missing.isEmpty())) {
+                    var codec = Codec.of(read.codec).orElse(Codec.NONE);
+                    records = TopicFill.write(invocation, client, name, () -> read.next(input), codec, read.bytes);
                 }
+                revert(invocation, client, saved, name, temporary.keySet());
             }
-            invocation.print(VIEW, new Result(invocation.get(DRY_RUN), name, state.timeMs(), records, read.bytes));
+            invocation.print(
+                    VIEW,
+                    new Result(invocation.get(DRY_RUN), name, point.key().timeMs(), records, read.bytes, missing));
         }
     }
 
-    private static Optional<TopicDefinition> topic(BackupSource.State state, String name) {
-        return state.metadata().cluster().topics().stream()
-                .filter(topic -> topic.name().equals(name))
-                .findFirst();
+    /** The restore point of --to, or the last one that has the topic. */
+    private static RestorePoint point(Invocation invocation, BackupSource source, BackupSource.Chosen chosen)
+            throws IOException {
+        var name = invocation.get(TOPIC);
+        boolean incomplete = invocation.get(BackupSource.ALLOW_INCOMPLETE);
+        var selected = BackupSource.read(chosen, BackupSource.key(chosen, incomplete));
+        var present = selected.metadata().topic(name);
+        if (present.isPresent() && chosen.toMs().isPresent()) {
+            return selected;
+        }
+        var readable = chosen.timeline().manifests().stream()
+                .filter(key -> chosen.reader().canRead(key.copy()))
+                .toList();
+        if (present.isPresent()) {
+            // Clients often create a deleted topic again by using it.
+            var createdMs = present.get().createdAtMs();
+            var before = chosen.timeline().at(Optional.of(createdMs), false).filter(readable::contains);
+            if (before.isPresent()) {
+                chosen.reader()
+                        .newest(
+                                readable.subList(0, readable.indexOf(before.get()) + 1),
+                                point -> point.key().complete()
+                                        && point.metadata()
+                                                .topic(name)
+                                                .filter(topic -> !topic.id()
+                                                        .equals(present.get().id()))
+                                                .isPresent())
+                        .ifPresent(earlier -> source.warn("this is the topic " + name + " that was created at "
+                                + Text.time(createdMs) + "; an earlier one of that name is restored with --to "
+                                + Text.time(earlier.key().timeMs())));
+            }
+            return selected;
+        }
+        var last = chosen.reader()
+                .newest(
+                        readable,
+                        point -> (incomplete || point.key().complete())
+                                && point.metadata().topic(name).isPresent());
+        if (last.isPresent() && chosen.toMs().isEmpty()) {
+            return last.get();
+        }
+        throw TakhinException.of(
+                        ErrorCode.NOT_FOUND,
+                        "the restore point of " + Text.time(selected.key().timeMs()) + " has no topic " + name)
+                .withHint(last.map(point -> "the last one that has it: --to "
+                                + Text.time(point.key().timeMs()))
+                        .orElse("list the topics with takhin backup list URL --topics"));
     }
 
     private static void create(
-            Invocation invocation, AdminClient client, TopicDefinition saved, String name, boolean dryRun) {
+            Invocation invocation,
+            AdminClient client,
+            TopicDefinition saved,
+            String name,
+            Map<String, String> temporary,
+            boolean dryRun) {
         var configs = new HashMap<>(saved.configs());
-        configs.putAll(Map.of("retention.ms", "-1", "retention.bytes", "-1"));
+        configs.putAll(KEPT);
+        configs.putAll(temporary);
         client.call(
                 AdminMethods.TOPIC_CREATE,
                 new TopicCreate.Request(name, saved.partitions(), 0, configs, false, false, dryRun),
+                invocation.globals().timeoutOrDefault());
+    }
+
+    /** Gives the temporary configs the values that the topic had. */
+    private static void revert(
+            Invocation invocation, AdminClient client, TopicDefinition saved, String name, Set<String> temporary) {
+        var own = new HashMap<>(saved.configs());
+        own.keySet().retainAll(temporary);
+        var defaults =
+                temporary.stream().filter(config -> !own.containsKey(config)).toList();
+        client.call(
+                AdminMethods.TOPIC_ALTER,
+                new TopicAlter.Request(name, own, defaults, false),
                 invocation.globals().timeoutOrDefault());
     }
 
@@ -140,50 +236,49 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
     private static final class Verified {
 
         private final CommittedBatches committed;
-        private final String topic;
+        private final TopicDefinition topic;
         private int codec;
         private long bytes;
 
-        Verified(TopicDefinition saved) {
-            this.topic = saved.name();
-            this.committed = new CommittedBatches(topic);
+        Verified(TopicDefinition topic) {
+            this.topic = topic;
+            this.committed = new CommittedBatches(topic.name());
         }
 
-        void add(Invocation invocation, BackupSource source, BackupSource.State state, TopicDefinition definition)
-                throws IOException {
+        void verify(Invocation invocation, BackupInput input) throws IOException {
             var bar = new ProgressBar(invocation);
-            try (var input = BackupInput.open(source.backup(), state.metadata(), definition, state.timeMs())) {
-                for (var read = input.next(); read.isPresent(); read = input.next()) {
-                    var batches = read.get().batches();
-                    committed.add(definition.name(), read.get().partition(), batches);
-                    if (definition.name().equals(topic)) {
-                        bytes += batches.remaining();
-                        codec = batches.getShort(batches.position() + BatchFormat.ATTRIBUTES)
-                                & BatchFormat.COMPRESSION_MASK;
-                        bar.atBytes("verified", bytes, input.totalBytes());
-                    }
+            long total = input.point().recordBytes(List.of(topic));
+            for (var read = input.next(); read.isPresent(); read = input.next()) {
+                var batches = read.get().batches();
+                committed.add(read.get().topic(), read.get().partition().partition(), batches);
+                if (read.get().topic().equals(topic.name())) {
+                    bytes += batches.remaining();
+                    codec = batches.getShort(batches.position() + BatchFormat.ATTRIBUTES)
+                            & BatchFormat.COMPRESSION_MASK;
+                    bar.atBytes("verified", bytes, total);
                 }
             }
+            committed.end();
             bar.clear();
         }
 
         /** The next batches without those of uncommitted transactions, which are removed in place. */
-        Optional<Frame.Batches> next(BackupInput input) throws IOException {
+        Optional<BackupInput.Batches> next(BackupInput input) throws IOException {
             var read = input.next();
-            if (read.isEmpty()) {
-                return read;
-            }
-            var batches = read.get().batches();
-            int end = batches.position();
-            for (int at = batches.position(); at < batches.limit(); ) {
-                int size = (int) BatchFormat.sizeAt(batches, at);
-                if (committed.contains(read.get().partition(), batches, at)) {
-                    batches.put(end, batches, at, size);
-                    end += size;
+            if (read.isPresent()) {
+                var batches = read.get().batches();
+                int end = batches.position();
+                for (int at = batches.position(); at < batches.limit(); ) {
+                    int size = (int) BatchFormat.sizeAt(batches, at);
+                    if (committed.contains(read.get().partition().partition(), batches, at)) {
+                        batches.put(end, batches, at, size);
+                        end += size;
+                    }
+                    at += size;
                 }
-                at += size;
+                batches.limit(end);
             }
-            return Optional.of(new Frame.Batches(0, read.get().partition(), batches.limit(end)));
+            return read;
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Saves, verifies and lists snapshot files. */
+/** Commands for the snapshots of Raft groups. */
 @NullMarked
 package io.takhin.cli.snapshot;
 

@@ -57,7 +57,7 @@ public record ExportCommand(Clients clients) implements Command {
                 .details("Prints all topics with partitions, replication factor and configs, all users, ACLs and quotas"
                         + " as YAML, or as JSON with -o json. Passwords are not included: to create the users in"
                         + " another cluster, add passwordFile or passwordVariable, see takhin apply. Records are"
-                        + " not included; \"takhin snapshot save\" saves them.")
+                        + " not included; \"takhin backup create\" saves them.")
                 .options(ONLY)
                 .example("takhin export > cluster.yaml", "edit the file, then run takhin apply -f cluster.yaml")
                 .output(ClusterState.class)

@@ -118,7 +118,12 @@ final class BackupLoad implements AutoCloseable {
                 transactions.put(n, new Write(sentMs, Long.MAX_VALUE));
                 producer.beginTransaction();
                 for (int partition = 0; partition < PARTITIONS; partition++) {
-                    var _ = producer.send(new ProducerRecord<>(PAIRS, partition, null, String.valueOf(n)));
+                    var _ = producer.send(new ProducerRecord<>(
+                            PAIRS,
+                            partition,
+                            System.currentTimeMillis() + (partition - 1) * 60_000L,
+                            null,
+                            String.valueOf(n)));
                 }
                 producer.sendOffsetsToTransaction(offset(n), group.groupMetadata());
                 if (isAborted(n)) {

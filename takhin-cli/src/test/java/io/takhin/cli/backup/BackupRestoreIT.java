@@ -9,21 +9,16 @@ import io.takhin.cli.backup.BackupLoad.Write;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
 import io.takhin.cli.fake.ProgramCommand;
-import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.HttpAdminClient;
-import io.takhin.common.admin.client.Login;
-import io.takhin.common.admin.security.SecurityMethods;
-import io.takhin.common.admin.security.UserLogin;
-import io.takhin.common.admin.topic.TopicList;
-import io.takhin.common.admin.topic.TopicSummary;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.store.ObjectStores;
 import io.takhin.testing.S3Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
@@ -49,8 +45,9 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Restores a cluster under load to random times: each partition has what was acknowledged before, nothing that was sent
- * later, in order and once; transactions are whole or absent; consumer groups have the offsets of that time.
+ * Restores a cluster under load, whose clients have wrong clocks, to its restore points: each partition has what was
+ * acknowledged before the cut, nothing that was sent later, in order and once; transactions are whole or absent;
+ * consumer groups have the offsets of that time.
  */
 @Tag("long")
 class BackupRestoreIT {
@@ -58,7 +55,6 @@ class BackupRestoreIT {
     /** The number of restores for each period. */
     private static final int RESTORES = Integer.getInteger("takhin.restores", 2);
 
-    private static final int TIMES = Integer.getInteger("takhin.times", 100);
     private static final int NODES = Integer.getInteger("takhin.nodes", 1);
 
     /** How long clients write after each fault, or in all if there is one node. */
@@ -68,8 +64,6 @@ class BackupRestoreIT {
     private static final int AWAY_SECONDS = Integer.getInteger("takhin.away", 20);
 
     private static final long SEED = Long.getLong("takhin.seed", System.nanoTime());
-
-    private static final String PASSWORD = "correct horse";
 
     private static final Pattern NEWEST = Pattern.compile("\"toMs\": (\\d+)");
 
@@ -103,17 +97,29 @@ class BackupRestoreIT {
             }
             awaitBackup(url, System.currentTimeMillis());
             run(1, "backup", "verify", url);
-            for (int i = 0; i < TIMES; i++) {
-                long timeMs = time(load, periods.get(i % periods.size()));
-                var partitions = CommittedTopic.read(url, BackupLoad.PAIRS, timeMs);
-                assertEquals(1, Set.copyOf(partitions).size(), () -> "not whole at " + timeMs + ": " + partitions);
-                requireState(
-                        "transactions",
-                        partitions.getFirst(),
-                        load.transactions,
-                        n -> !BackupLoad.isAborted(n),
-                        timeMs);
+            var points = new TreeMap<Long, RestorePoint>();
+            try (var bucket = ObjectStores.open(url)) {
+                var reader = new BackupReader(
+                        bucket, Catalog.read(bucket, Catalog.clusters(bucket).getFirst()), List.of(), Runnable::run);
+                reader.forEach(reader.catalog().manifests(), point -> {
+                    if (point.key().complete()
+                            && point.metadata().topic(BackupLoad.PAIRS).isPresent()) {
+                        points.put(point.key().timeMs(), point);
+                        var partitions = CommittedTopic.read(reader, point, BackupLoad.PAIRS);
+                        assertEquals(
+                                1,
+                                Set.copyOf(partitions).size(),
+                                () -> "not whole at " + point.key() + ": " + partitions);
+                        requireState(
+                                "transactions",
+                                partitions.getFirst(),
+                                load.transactions,
+                                n -> !BackupLoad.isAborted(n),
+                                point);
+                    }
+                });
             }
+            System.out.println(points.size() + " restore points");
             daemons.close();
             daemons.environment(Map.of());
 
@@ -121,7 +127,8 @@ class BackupRestoreIT {
                 // When
                 var period = periods.get(node % periods.size());
                 System.out.println(period);
-                long timeMs = time(load, period);
+                long timeMs = random.nextLong(Math.max(period.fromMs, points.firstKey()), period.toMs);
+                var point = points.floorEntry(timeMs).getValue();
                 var data = directory.resolve("restored-" + node);
                 var to = Instant.ofEpochMilli(timeMs).toString();
                 var id = String.valueOf(node);
@@ -134,7 +141,7 @@ class BackupRestoreIT {
                 daemons.startRestored(node, data);
 
                 // Then
-                check(load, node, timeMs);
+                check(load, node, point);
 
                 // When
                 run(node, "backup", "restore-topic", url, BackupLoad.ORDERS, "--as", "other", "--to", to);
@@ -145,7 +152,7 @@ class BackupRestoreIT {
                 for (int partition = 0; partition < BackupLoad.PARTITIONS; partition++) {
                     assertEquals(read(node, BackupLoad.ORDERS, partition), read(node, "other", partition));
                 }
-                check(load, node, timeMs);
+                check(load, node, point);
                 daemons.close();
             }
         }
@@ -212,13 +219,11 @@ class BackupRestoreIT {
             for (var partition : List.of("0", "1")) {
                 assertEquals(ExitCode.OK, daemons.cli(1).in(lines).run("produce", "orders", "--partition", partition));
             }
-            long timeMs = System.currentTimeMillis();
-            awaitBackup(url, timeMs, "--key-file", key);
+            awaitBackup(url, System.currentTimeMillis(), "--key-file", key);
             daemons.close();
             daemons.environment(Map.of());
             var data = directory.resolve("restored");
-            var to = Instant.ofEpochMilli(timeMs).toString();
-            var restore = new ArrayList<>(List.of("backup", "restore", url, "--to", to, "--id", "2"));
+            var restore = new ArrayList<>(List.of("backup", "restore", url, "--id", "2"));
             restore.addAll(List.of("--data-dir", data.toString(), "--raft", daemons.raft(2)));
 
             // Then
@@ -247,10 +252,13 @@ class BackupRestoreIT {
 
     /** Kills a restore that has written records and waits for an object. */
     private void killBeforeReading(Path object, List<String> restore, Path data) throws Exception {
-        var aside = Files.move(object, directory.resolve("aside"));
+        var content = Files.readAllBytes(object);
+        Files.delete(object);
         assertEquals(0, new ProcessBuilder("mkfifo", object.toString()).start().waitFor());
         var process = new ProcessBuilder(ProgramCommand.of(restore)).start();
         try {
+            // The restore reads it once before it begins, because the listing shows another size.
+            Files.write(object, content);
             long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
             while (!hasRecords(data)) {
                 assertFalse(process.waitFor(100, TimeUnit.MILLISECONDS), "the restore has ended");
@@ -259,7 +267,8 @@ class BackupRestoreIT {
         } finally {
             process.destroyForcibly().waitFor();
         }
-        Files.move(aside, object, StandardCopyOption.REPLACE_EXISTING);
+        Files.delete(object);
+        Files.write(object, content);
     }
 
     private static boolean hasRecords(Path data) throws IOException {
@@ -288,63 +297,42 @@ class BackupRestoreIT {
     }
 
     @Test
-    void restoresUsersWithTheirPasswordsAndPermissions() throws Exception {
+    void restoresADeletedTopicWithItsTimestampsAndConfigs() throws Exception {
         try (daemons) {
             // Given
             var url = Files.createDirectory(directory.resolve("backup")).toUri().toString();
-            var password = secret("shop.password", PASSWORD);
-            daemons.environment(Map.of("TAKHIN_BACKUP_URL", url, "TAKHIN_BACKUP_INTERVAL", "1s"));
+            daemons.environment(Map.of("TAKHIN_BACKUP_URL", url, "TAKHIN_BACKUP_INTERVAL", "1h"));
             daemons.startVoters(directory, 1);
-            var root = directory.resolve("node-1");
-            runAsRoot(root, "topic", "create", "orders", "secrets");
-            runAsRoot(root, "user", "create", "shop", "--password-file", password);
-            runAsRoot(root, "acl", "allow", "shop", "read", "orders");
-            runAsRoot(root, "security", "close", "--yes");
-            awaitBackup(url, System.currentTimeMillis());
-            daemons.close();
-            daemons.environment(Map.of());
+            run(
+                    1,
+                    "topic",
+                    "create",
+                    "stamped",
+                    "--partitions",
+                    "1",
+                    "--config",
+                    "message.timestamp.type=LogAppendTime",
+                    "--config",
+                    "message.timestamp.before.max.ms=1");
+            assertEquals(
+                    ExitCode.OK, daemons.cli(1).in("trimmed\nfirst\nsecond\n").run("produce", "stamped"));
+            run(1, "topic", "trim", "stamped", "--to", "1", "--yes");
+            assertEquals(ExitCode.OK, daemons.cli(1).in("third\n").run("produce", "stamped"));
+            var records = run(1, "consume", "stamped", "--to", "end", "-f", "%T %v\\n");
 
             // When
-            var data = directory.resolve("restored");
-            run(1, "backup", "restore", url, "--id", "2", "--data-dir", data.toString(), "--raft", daemons.raft(2));
-            daemons.startRestored(2, data);
+            run(1, "topic", "delete", "stamped", "--yes");
+            run(1, "backup", "restore-topic", url, "stamped");
 
             // Then
-            assertEquals(ExitCode.UNAUTHORIZED, daemons.cli(2).run("topic", "list"));
-            assertEquals(List.of("orders"), topicsOf("shop", 2));
+            assertEquals(3, records.lines().count());
+            assertEquals(records, run(1, "consume", "stamped", "--to", "end", "-f", "%T %v\\n"));
+            var configs = run(1, "topic", "describe", "stamped");
+            assertTrue(configs.contains("LogAppendTime") && !configs.contains("after.max.ms"), configs);
         }
     }
 
-    private static void runAsRoot(Path data, String... words) {
-        var cli = Daemons.root(data);
-        assertEquals(ExitCode.OK, cli.run(words), () -> List.of(words) + ": " + cli.err());
-    }
-
-    /** The topics that a user sees after a login with the password. */
-    private List<String> topicsOf(String user, int node) {
-        var address = List.of(Endpoint.parse(daemons.admin(node)));
-        var timeout = Duration.ofSeconds(30);
-        try (var stranger = new HttpAdminClient(address)) {
-            var token = stranger.call(SecurityMethods.LOGIN, new UserLogin.Request(user, PASSWORD), timeout)
-                    .token();
-            try (var client = new HttpAdminClient(address, new Login(token, null))) {
-                return client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(false), timeout).topics().stream()
-                        .map(TopicSummary::name)
-                        .toList();
-            }
-        }
-    }
-
-    /** A time at which a transaction was open. */
-    private long time(BackupLoad load, Period period) {
-        var open = load.transactions.values().stream()
-                .filter(write -> write.sentMs() >= period.fromMs && write.ackedMs() <= period.toMs)
-                .toList();
-        var chosen = open.get(random.nextInt(open.size()));
-        return random.nextLong(chosen.sentMs(), chosen.ackedMs() + 1);
-    }
-
-    private void check(BackupLoad load, int node, long timeMs) throws Exception {
+    private void check(BackupLoad load, int node, RestorePoint point) throws Exception {
         for (int partition = 0; partition < BackupLoad.PARTITIONS; partition++) {
             int number = partition;
             requireState(
@@ -352,31 +340,35 @@ class BackupRestoreIT {
                     read(node, BackupLoad.ORDERS, partition),
                     load.records,
                     n -> n % BackupLoad.PARTITIONS == number,
-                    timeMs);
+                    point);
         }
         var transactions = read(node, BackupLoad.PAIRS, 0);
-        requireState("transactions", transactions, load.transactions, n -> !BackupLoad.isAborted(n), timeMs);
+        requireState("transactions", transactions, load.transactions, n -> !BackupLoad.isAborted(n), point);
         for (int partition = 1; partition < BackupLoad.PARTITIONS; partition++) {
             assertEquals(transactions, read(node, BackupLoad.PAIRS, partition), "whole or absent");
         }
         long committed = offset(node, BackupLoad.COPIES);
         assertEquals(transactions.isEmpty() ? 0 : transactions.getLast(), committed, "offsets of transactions");
         int offset = (int) offset(node, BackupLoad.READERS);
-        requireState("commits", IntStream.rangeClosed(1, offset).boxed().toList(), load.commits, _ -> true, timeMs);
-        System.out.println(
-                "restored to " + timeMs + ": " + transactions.size() + " transactions, " + offset + " commits");
+        requireState("commits", IntStream.rangeClosed(1, offset).boxed().toList(), load.commits, _ -> true, point);
+        System.out.println("restored to " + point.key().timeMs() + ": " + transactions.size() + " transactions, "
+                + offset + " commits");
     }
 
-    /** Acknowledged before the time ⊆ restored ⊆ sent before the time, in order and once. */
+    /** Acknowledged before the cut ⊆ restored ⊆ sent before its end, in order and once. */
     private static void requireState(
-            String what, List<Integer> restored, Map<Integer, Write> written, IntPredicate chosen, long timeMs) {
+            String what, List<Integer> restored, Map<Integer, Write> written, IntPredicate chosen, RestorePoint point) {
         var sent = written.keySet().stream().filter(chosen::test).sorted().toList();
         assertEquals(sent.subList(0, restored.size()), restored, what + " in order and once");
         for (int number : sent) {
             var write = written.get(number);
             boolean isRestored = !restored.isEmpty() && number <= restored.getLast();
-            assertTrue(isRestored || write.ackedMs() >= timeMs, () -> what + ": " + number + " is missing: " + write);
-            assertTrue(!isRestored || write.sentMs() <= timeMs, () -> what + ": " + number + " is too new: " + write);
+            assertTrue(
+                    isRestored || write.ackedMs() >= point.facts().startedMs(),
+                    () -> what + ": " + number + " is missing: " + write);
+            assertTrue(
+                    !isRestored || write.sentMs() <= point.key().timeMs(),
+                    () -> what + ": " + number + " is too new: " + write);
         }
     }
 
@@ -429,12 +421,14 @@ class BackupRestoreIT {
         var list = Stream.concat(Stream.of("backup", "list", url, "-o", "json"), Stream.of(options))
                 .toArray(String[]::new);
         long storedMs = 0;
-        while (storedMs < timeMs) {
+        // The time of a restore point is the end of its cut, which began a little earlier.
+        while (storedMs < timeMs + 1000) {
             assertTrue(System.nanoTime() < deadline, "the backup is stored until " + storedMs + ", not " + timeMs);
             var _ = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
-            var newest = NEWEST.matcher(run(1, list));
-            assertTrue(newest.find());
-            storedMs = Long.parseLong(newest.group(1));
+            var cli = daemons.cli(1);
+            cli.run(list);
+            var newest = NEWEST.matcher(cli.out());
+            storedMs = newest.find() ? Long.parseLong(newest.group(1)) : 0;
         }
     }
 

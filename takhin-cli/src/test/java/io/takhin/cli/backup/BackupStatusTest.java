@@ -21,13 +21,17 @@ class BackupStatusTest {
         // Then
         assertEquals(ExitCode.CONDITION_FALSE, code, cli.err());
         assertEquals("""
-            Restorable until:  2026-01-31T11:59:18Z (42s ago)
-            Stored in:         s3://backups/shop
-            Encrypted:         yes
+            Restore point:   2026-01-31T11:59:18Z (42s ago)
+            Still to store:  2.9 MiB
+            Stored in:       s3://backups/shop
+            Encrypted:       with key 0a1b2c3d
+            Store checked:   2026-01-31T11:55:00Z
+            Rehearsed:       never: run takhin backup verify URL --restore
+            Gap:             500 records of logs were deleted between 2026-01-31T10:00:00Z and 2026-01-31T11:00:00Z, and are in no restore point
 
-            NODE  STORED UNTIL          WAITING       RATE     STORED  PROBLEM
-            1     2026-01-31T11:59:18Z  2.9 MiB  1.4 MiB/s  228.9 MiB
-            2     2026-01-31T11:59:18Z  2.9 MiB  1.4 MiB/s  228.9 MiB  s3://backups/shop: access denied
+            NODE       RATE     STORED  PROBLEM
+            1     1.4 MiB/s  228.9 MiB
+            2     1.4 MiB/s  228.9 MiB  s3://backups/shop: access denied
             """, cli.out());
         assertTrue(cli.err().contains("node 3 is missing: connection refused"), cli.err());
         assertTrue(cli.err().contains("the backup does not work on node 2"), cli.err());

@@ -1,69 +1,59 @@
 package io.takhin.cli.backup;
 
-import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.backup.BackupInput;
-import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.common.store.ObjectStores;
 import io.takhin.daemon.kafka.txn.CommittedBatches;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Reads what a restore to a time would commit, without a restore. */
+/** Reads what a restore would commit, without a restore. */
 final class CommittedTopic {
 
     private CommittedTopic() {}
 
     /** The numbers in each partition. */
-    static List<List<Integer>> read(String url, String name, long timeMs) throws IOException {
-        try (var store = ObjectStores.open(url)) {
-            var backup = BackupStore.of(store, Optional.empty(), Optional.empty());
-            var metadata = backup.metadata(timeMs);
-            var committed = new CommittedBatches(name);
-            for (var topic : List.of("__transaction_state", name)) {
-                var definition = definition(metadata.cluster().topics(), topic);
-                if (definition.isPresent()) {
-                    try (var input = BackupInput.open(backup, metadata, definition.get(), timeMs)) {
-                        for (var read = input.next(); read.isPresent(); read = input.next()) {
-                            committed.add(
-                                    topic, read.get().partition(), read.get().batches());
-                        }
-                    }
-                }
+    static List<List<Integer>> read(BackupReader reader, RestorePoint point, String name) throws IOException {
+        var committed = new CommittedBatches(name);
+        var topic = point.metadata().topic(name).orElseThrow();
+        var both = Stream.concat(point.metadata().topic("__transaction_state").stream(), Stream.of(topic))
+                .toList();
+        var ofTopic = new ArrayList<BackupInput.Batches>();
+        try (var input = new BackupInput(reader, point, both, false)) {
+            for (var read = input.next(); read.isPresent(); read = input.next()) {
+                committed.add(
+                        read.get().topic(),
+                        read.get().partition().partition(),
+                        read.get().batches());
+                read.filter(batches -> batches.topic().equals(name)).ifPresent(ofTopic::add);
             }
-            committed.end();
-            var definition = definition(metadata.cluster().topics(), name).orElseThrow();
-            var numbers = IntStream.range(0, definition.partitions())
-                    .<List<Integer>>mapToObj(_ -> new ArrayList<>())
-                    .toList();
-            try (var input = BackupInput.open(backup, metadata, definition, timeMs)) {
-                for (var read = input.next(); read.isPresent(); read = input.next()) {
-                    int partition = read.get().partition();
-                    var batches = read.get().batches();
-                    for (int at = batches.position(); at < batches.limit(); ) {
-                        int size = (int) BatchFormat.sizeAt(batches, at);
-                        if (committed.contains(partition, batches, at)) {
-                            MemoryRecords.readableRecords(batches.slice(at, size))
-                                    .records()
-                                    .forEach(record -> numbers.get(partition)
-                                            .add(Integer.parseInt(StandardCharsets.UTF_8
-                                                    .decode(record.value())
-                                                    .toString())));
-                        }
-                        at += size;
-                    }
-                }
-            }
-            return numbers;
         }
-    }
-
-    private static Optional<TopicDefinition> definition(List<TopicDefinition> topics, String name) {
-        return topics.stream().filter(topic -> topic.name().equals(name)).findFirst();
+        committed.end();
+        var numbers = IntStream.range(0, topic.partitions())
+                .<List<Integer>>mapToObj(_ -> new ArrayList<>())
+                .toList();
+        for (var read : ofTopic) {
+            int partition = read.partition().partition();
+            var batches = read.batches();
+            for (int at = batches.position(); at < batches.limit(); at += (int) BatchFormat.sizeAt(batches, at)) {
+                if (committed.contains(partition, batches, at)) {
+                    for (var record : MemoryRecords.readableRecords(
+                                    batches.slice(at, (int) BatchFormat.sizeAt(batches, at)))
+                            .records()) {
+                        numbers.get(partition)
+                                .add(Integer.parseInt(StandardCharsets.UTF_8
+                                        .decode(record.value())
+                                        .toString()));
+                    }
+                }
+            }
+        }
+        return numbers;
     }
 }

@@ -109,8 +109,8 @@ class DistributedClusterIT {
 
     private void savesEverything(String backup) throws IOException {
         // When
-        var snapshot = directory.resolve("cluster.tks").toString();
-        run(2, "snapshot", "save", snapshot);
+        var archive = directory.resolve("cluster.zip").toString();
+        run(2, "backup", "create", archive);
         long savedMs = System.currentTimeMillis();
         await("the backup", () -> {
             var newest = Pattern.compile("\"toMs\": (\\d+)").matcher(output(1, "backup", "list", backup, "-o", "json"));
@@ -120,13 +120,13 @@ class DistributedClusterIT {
 
         // Then
         int id = 5;
-        for (var source : List.of(List.of("snapshot", snapshot), List.of("backup", backup))) {
+        for (var source : List.of(archive, backup)) {
             var data = directory.resolve("restored-" + id);
             run(
                     1,
-                    source.getFirst(),
+                    "backup",
                     "restore",
-                    source.getLast(),
+                    source,
                     "--id",
                     "" + id,
                     "--data-dir",
@@ -134,7 +134,7 @@ class DistributedClusterIT {
                     "--raft",
                     daemons.raft(id));
             daemons.startRestored(id, data);
-            assertEquals(RECORDS, consumed(id, "orders").size(), source::toString);
+            assertEquals(RECORDS, consumed(id, "orders").size(), source);
             assertEquals(NUMBERS, consumed(id, "orders"));
             assertEquals(NUMBERS, consumed(id, "single"));
             daemons.kill(id++);

@@ -23,7 +23,8 @@ class OperationsIT {
 
         // Then
         assertEquals(2, out.lines().filter("1000"::equals).count(), out);
-        assertTrue(out.contains("\nintact: all checksums"), out);
+        assertTrue(out.contains("\nrestored and compared: "), out);
+        assertTrue(out.contains("\nintact: 1 restore point"), out);
     }
 
     @Test

@@ -12,11 +12,13 @@ import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.metrics.BackupMetrics;
+import io.takhin.common.admin.metrics.BackupProgress;
 import io.takhin.common.admin.metrics.Latency;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.metrics.ProcessMetrics;
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.admin.metrics.TopicMetrics;
+import io.takhin.common.backup.Gap;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import java.util.HashMap;
@@ -194,7 +196,19 @@ public final class FakeCluster implements Clients {
                         1_500_000,
                         900,
                         2,
-                        id.equals("2") ? "s3://backups/shop: access denied" : null),
+                        id.equals("2") ? "s3://backups/shop: access denied" : null,
+                        new BackupProgress(
+                                1,
+                                "00000007-00c0ffee",
+                                "0a1b2c3d",
+                                CliRun.NOW_MS - 42_000,
+                                42_000,
+                                3_000_000,
+                                CliRun.NOW_MS - 300_000,
+                                0,
+                                0,
+                                List.of(new Gap(
+                                        "logs", CliRun.NOW_MS - 7_200_000, CliRun.NOW_MS - 3_600_000, 500, false)))),
                 List.of());
     }
 }

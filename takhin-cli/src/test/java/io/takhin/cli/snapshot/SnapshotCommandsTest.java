@@ -9,13 +9,9 @@ import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.Golden;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.SnapshotCreate;
-import io.takhin.common.admin.topic.TopicList;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,23 +57,6 @@ class SnapshotCommandsTest {
         assertEquals(ExitCode.PARTIAL, code);
         assertTrue(cli.err().contains("metadata on node 2: the node did not answer"), cli.err());
         assertTrue(cli.out().contains("123456"), cli.out());
-    }
-
-    @Test
-    void savesNothingForACallerWhoMayNotSeeAllTopics(@TempDir Path directory) throws IOException {
-        // Given
-        var client = new FakeAdminClient().answer(AdminMethods.TOPIC_LIST, new TopicList.Reply(List.of(), true));
-        var cli = new CliRun(client);
-
-        // When
-        var code = cli.run("snapshot", "save", directory.resolve("backup").toString());
-
-        // Then
-        assertEquals(ExitCode.UNAUTHORIZED, code);
-        assertTrue(cli.err().contains("a snapshot needs all topics"), cli.err());
-        try (var files = Files.list(directory)) {
-            assertEquals(List.of(), files.toList());
-        }
     }
 
     @Test

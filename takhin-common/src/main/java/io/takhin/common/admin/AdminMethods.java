@@ -43,6 +43,7 @@ import io.takhin.common.admin.topic.TopicDescription;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.admin.transaction.TransactionList;
+import io.takhin.common.backup.write.Cut;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -77,7 +78,14 @@ public final class AdminMethods {
                     TopicDefinitions.Request.class,
                     TopicDefinitions.Reply.class,
                     READ,
-                    "Returns the definitions of many topics, for backups.");
+                    "Returns the definitions of many topics.");
+
+    public static final AdminMethod<Cut.Request, Cut> BACKUP_CUT = new AdminMethod<>(
+            "backup.cut",
+            Cut.Request.class,
+            Cut.class,
+            READ,
+            "Returns the metadata with password hashes, and consistent offsets of all partitions, for a backup.");
 
     public static final AdminMethod<TopicAlter.Request, TopicAlter.Reply> TOPIC_ALTER = new AdminMethod<>(
             "topic.alter",
@@ -346,7 +354,8 @@ public final class AdminMethods {
                 CLUSTER_UPGRADE,
                 CLUSTER_BALANCE,
                 CLUSTER_RECOVER_GROUP,
-                SNAPSHOT_CREATE));
+                SNAPSHOT_CREATE,
+                BACKUP_CUT));
         all.addAll(SecurityMethods.all());
         return List.copyOf(all);
     }

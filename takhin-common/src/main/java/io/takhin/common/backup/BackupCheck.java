@@ -1,180 +1,215 @@
 package io.takhin.common.backup;
 
-import io.takhin.common.backup.BackupKeys.History;
-import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.json.Doc;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
-import io.takhin.common.store.StoredObject;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a backup and verifies all checksums, and that no records are missing. One topic after the other, so that memory
- * is bounded. Used by one thread.
+ * Verifies restore points: reads their manifests and every object that these name.
+ *
+ * <p>Consecutive restore points share most of their objects, so they are visited in order, and only the objects that
+ * the point before did not name are read. Damage is remembered with the object that the manifest names directly, which
+ * may be an index above the damaged object. A restore point is broken if it names such an object and the damage is
+ * after the partition's first offset. Used by one thread.
  */
-public final class BackupCheck {
+public final class BackupCheck implements BackupReader.Visitor {
 
-    /** The problems that are listed; all are counted. */
-    private static final int LISTED_MAX = 1000;
-
-    /** The cluster may join and delete objects meanwhile. */
-    private static final int LISTS_MAX = 5;
-
-    private final BackupStore store;
-    private final Optional<Long> timeMs;
+    private final BackupReader reader;
+    private final Set<ManifestKey> wanted;
     private final LongConsumer progress;
-    private final List<Problem> listed = new ArrayList<>();
-    private long problems;
+    private final Map<Named, List<Damage>> damaged = new HashMap<>();
+    private final Map<String, Problem> problems = new LinkedHashMap<>();
+    private final Set<ManifestKey> broken = new HashSet<>();
+    private @Nullable RestorePoint previous;
     private long objects;
     private long bytes;
 
-    private BackupCheck(BackupStore store, Optional<Long> timeMs, LongConsumer progress) {
-        this.store = store;
-        this.timeMs = timeMs;
-        this.progress = progress;
-    }
+    /** An object that a manifest names directly. */
+    private record Named(PartitionId partition, ObjectRef object) {}
 
-    @Doc("A problem in a backup.")
-    public record Problem(
-            @Doc("The key of the object, or what its partition's objects have in common.")
-            String key,
+    private record Wanted(Named named, ObjectRef object) {}
 
-            @Doc("What is wrong.") String message) {}
+    /**
+     * A missing or damaged object.
+     *
+     * @param message what is wrong, and which records are affected
+     * @param first the first restore point that needs it
+     * @param last the last one
+     */
+    public record Problem(String key, String message, ManifestKey first, ManifestKey last) {}
 
     /**
      * The result.
      *
-     * @param objects number of objects that were read
+     * @param intact the restore points that can be restored completely, in order
+     * @param broken those that can't
+     * @param objects the number of objects with records that were read
      * @param bytes their size
-     * @param listed the first problems
      */
-    public record Result(long objects, long bytes, long problems, List<Problem> listed) {}
+    public record Result(
+            List<ManifestKey> intact, List<ManifestKey> broken, List<Problem> problems, long objects, long bytes) {}
+
+    private BackupCheck(BackupReader reader, List<ManifestKey> points, LongConsumer progress) {
+        this.reader = reader;
+        this.wanted = Set.copyOf(points);
+        this.progress = progress;
+    }
 
     /**
-     * Reads everything, or what a restore needs.
+     * Verifies restore points. Those that expire meanwhile are not part of the result.
      *
-     * @param timeMs the time of the restore, in ms since the epoch; empty to read everything
+     * @param points in order
      * @param progress called after each object with the number of bytes read so far
-     * @throws TakhinException with USAGE if the backup is encrypted and there is no key
+     * @throws TakhinException with USAGE if the key of one of them is not at hand
      */
-    public static Result run(BackupStore store, Optional<Long> timeMs, LongConsumer progress) throws IOException {
-        var check = new BackupCheck(store, timeMs, progress);
-        check.metadata();
-        for (var topic : store.topics()) {
-            check.topic(topic);
-        }
-        return new Result(check.objects, check.bytes, check.problems, List.copyOf(check.listed));
+    public static Result run(BackupReader reader, List<ManifestKey> points, LongConsumer progress) throws IOException {
+        points.stream().map(ManifestKey::copy).distinct().forEach(reader::open);
+        var check = new BackupCheck(reader, points, progress);
+        var lastOfChain = new HashMap<String, Long>();
+        points.forEach(key -> lastOfChain.put(key.prefixOf(key.base()), key.sequence()));
+        reader.forEach(
+                reader.catalog().manifests().stream()
+                        .filter(key -> key.sequence() <= lastOfChain.getOrDefault(key.prefixOf(key.base()), -1L))
+                        .toList(),
+                check);
+        return check.result(points);
     }
 
-    private void metadata() throws IOException {
-        for (long time : timeMs.isPresent() ? List.of(timeMs.get()) : store.metadataTimes()) {
-            try {
-                store.metadata(time);
-                objects++;
-            } catch (TakhinException e) {
-                add(BackupKeys.metadata(store.clusterId(), time), e);
-            }
+    /** Reads all objects of one manifest, and returns the partitions with damage. */
+    public static Set<PartitionId> damaged(BackupReader reader, RestorePoint point) throws IOException {
+        var check = new BackupCheck(reader, List.of(point.key()), _ -> {});
+        check.intact(point);
+        return check.damaged.keySet().stream().map(Named::partition).collect(Collectors.toSet());
+    }
+
+    private Result result(List<ManifestKey> points) throws IOException {
+        var remaining = broken.isEmpty()
+                ? wanted
+                : Set.copyOf(Catalog.read(reader.store(), reader.catalog().clusterId())
+                        .manifests());
+        return new Result(
+                points.stream().filter(key -> !broken.contains(key)).toList(),
+                points.stream()
+                        .filter(broken::contains)
+                        .filter(remaining::contains)
+                        .toList(),
+                problems.values().stream()
+                        .filter(problem -> remaining.contains(problem.last))
+                        .toList(),
+                objects,
+                bytes);
+    }
+
+    @Override
+    public void broken(ManifestKey key, DamagedObjectException cause) {
+        if (wanted.contains(key)) {
+            add(key, cause.key(), cause.reason());
         }
     }
 
-    private void topic(TopicId topic) throws IOException {
-        var seen = new HashSet<String>();
-        boolean changed = true;
-        for (int lists = 1; changed; lists++) {
-            boolean last = lists == LISTS_MAX;
-            var wanted = new ArrayList<ObjectReads.Wanted>();
-            var gaps = new ArrayList<Problem>();
-            store.partitions(Optional.of(topic), (id, stored) -> {
-                for (var object : needed(id, stored, gaps)) {
-                    if (seen.add(object.key())) {
-                        wanted.add(new ObjectReads.Wanted(0, id, object));
-                    }
-                }
-            });
-            changed = read(wanted, last) || (!gaps.isEmpty() && !last);
-            if (!changed) {
-                gaps.forEach(this::add);
-            }
-        }
+    private void add(ManifestKey point, String key, String message) {
+        broken.add(point);
+        var known = problems.get(key);
+        problems.put(key, new Problem(key, message, known == null ? point : known.first, point));
     }
 
-    /** Reads objects; returns whether some were deleted since they were listed. */
-    private boolean read(List<ObjectReads.Wanted> wanted, boolean last) throws IOException {
-        boolean deleted = false;
-        try (var reads = new ObjectReads(store, wanted.iterator())) {
+    @Override
+    public void intact(RestorePoint point) throws IOException {
+        if (!wanted.contains(point.key())) {
+            return;
+        }
+        if (previous != null && !previous.key().copy().equals(point.key().copy())) {
+            previous = null;
+            damaged.clear();
+        }
+        read(point);
+        previous = point;
+        damaged.keySet()
+                .removeIf(named -> !point.partition(named.partition).objects().contains(named.object));
+        var names =
+                damaged.isEmpty() ? Map.<TopicId, String>of() : point.metadata().names();
+        damaged.values().stream()
+                .flatMap(List::stream)
+                .filter(damage -> damage.object().end()
+                        > point.partition(damage.partition()).start())
+                .sorted(Comparator.comparing(Damage::key))
+                .forEach(damage -> add(point.key(), damage.key(), damage.text(names)));
+    }
+
+    private void read(RestorePoint point) throws IOException {
+        var store = reader.open(point.key().copy());
+        var named = point.metadata().topics().stream()
+                .flatMap(RestorePoint::partitionsOf)
+                .filter(id -> !point.partition(id).objects().equals(known(id)))
+                .flatMap(id -> point.partition(id).objects().stream().map(object -> new Named(id, object)))
+                .filter(each -> !known(each.partition).contains(each.object))
+                .toList();
+        var unread = named.stream()
+                .flatMap(each -> unread(
+                        store,
+                        each,
+                        each.object,
+                        point.partition(each.partition).start()));
+        try (var reads = new ReadAhead<>(
+                unread.iterator(),
+                each -> each.object.bytes(),
+                each -> store.verify(each.named.partition, each.object),
+                reader.threads())) {
             for (var read = reads.next(); read.isPresent(); read = reads.next()) {
-                var object = read.get().wanted().object();
-                try {
-                    read.get().parts();
-                    objects++;
-                    bytes += object.bytes();
-                    progress.accept(bytes);
-                } catch (NoSuchFileException e) {
-                    deleted = true;
-                    if (last) {
-                        add(new Problem(object.key(), "missing object"));
-                    }
-                } catch (TakhinException e) {
-                    add(object.key(), e);
-                }
+                var each = read.get().wanted();
+                read.get().result().ifPresent(damage -> damagedBelow(each.named).add(damage));
+                objects++;
+                bytes += each.object.bytes();
+                progress.accept(bytes);
             }
         }
-        return deleted && !last;
     }
 
-    private List<StoredObject> needed(PartitionId id, PartitionObjects stored, List<Problem> gaps) {
-        var needed = new ArrayList<StoredObject>();
-        var histories = timeMs.isPresent()
-                ? PartitionCut.at(stored, timeMs.get()).map(PartitionCut::needed).stream()
-                        .toList()
-                : List.copyOf(stored.histories().entrySet());
-        for (var history : histories) {
-            needed.addAll(history.getValue().values());
-            var gap = gap(history.getValue());
-            if (!gap.isEmpty()) {
-                gaps.add(new Problem(prefix(id, history.getKey()), gap));
+    /** The objects of a partition that were verified for the restore point before. */
+    private List<ObjectRef> known(PartitionId partition) {
+        return previous == null ? List.of() : previous.partition(partition).objects();
+    }
+
+    /** The objects with records at or below an object that have not been verified yet. */
+    private Stream<Wanted> unread(BackupStore store, Named named, ObjectRef object, long start) {
+        if (object.end() <= start) {
+            return Stream.empty();
+        }
+        if (known(named.partition).contains(object)) {
+            var inherited = damaged.get(new Named(named.partition, object));
+            if (inherited != null) {
+                damagedBelow(named).addAll(inherited);
             }
+            return Stream.empty();
         }
-        return needed;
+        if (!object.index()) {
+            return Stream.of(new Wanted(named, object));
+        }
+        try {
+            return store.index(named.partition, object).stream().flatMap(below -> unread(store, named, below, start));
+        } catch (DamagedObjectException e) {
+            damagedBelow(named).add(new Damage(named.partition, object, e));
+            return Stream.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
-    private String prefix(PartitionId id, History history) {
-        return BackupKeys.records(store.clusterId(), id) + history.name();
-    }
-
-    /** Names missing records that the partition had at the end; empty if there are none. */
-    private static String gap(NavigableMap<StoredRange, StoredObject> objects) {
-        long start =
-                objects.keySet().stream().mapToLong(StoredRange::start).max().orElse(0);
-        long end = start;
-        for (var range : objects.keySet()) {
-            if (range.base() > end) {
-                return "records " + end + " to " + (range.base() - 1) + " are missing";
-            }
-            end = Math.max(end, range.end());
-        }
-        return "";
-    }
-
-    private void add(String key, TakhinException e) {
-        if (e.error().code() != ErrorCode.BAD_DATA) {
-            throw e;
-        }
-        add(new Problem(key, e.error().message()));
-    }
-
-    private void add(Problem problem) {
-        problems++;
-        if (listed.size() < LISTED_MAX) {
-            listed.add(problem);
-        }
+    private List<Damage> damagedBelow(Named named) {
+        return damaged.computeIfAbsent(named, _ -> new ArrayList<>());
     }
 }

@@ -1,213 +1,132 @@
 package io.takhin.common.backup;
 
-import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
-import io.takhin.common.snapshot.SnapshotHeader;
-import io.takhin.common.snapshot.SnapshotInput;
-import io.takhin.common.store.StoredObject;
+import io.takhin.common.record.BatchFormat;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.util.ArrayDeque;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The state of a cluster at a time, from its backup. Objects are read ahead. Used by one thread.
- *
- * <p>The cluster may store, join and delete objects meanwhile: a partition whose objects are missing is listed again.
+ * The record batches of a restore point: topic after topic, partition after partition, each in order. Objects are read
+ * ahead and verified. Used by one thread.
  */
-public final class BackupInput implements SnapshotInput, AutoCloseable {
+public final class BackupInput implements AutoCloseable {
 
-    private static final int LISTS_MAX = 5;
-
+    private final RestorePoint point;
     private final BackupStore store;
-    private final long timeMs;
-    private final SnapshotHeader header;
-    private final Map<PartitionId, PartitionCut> cuts = new HashMap<>();
-    private final List<PartitionId> partitions;
-    private final ObjectReads reads;
-    private final long totalBytes;
+    private final boolean skipsDamage;
+    private final ReadAhead<Wanted, ByteBuffer> reads;
+    private final List<Damage> skipped = new ArrayList<>();
 
-    /** The remaining parts of the object that was read last. */
-    private final Deque<RecordObject.Part> parts = new ArrayDeque<>();
+    private record Wanted(String topic, PartitionId partition, ObjectRef object) {}
 
-    /** Objects of a partition that was listed again, instead of those that are read ahead. */
-    private final Deque<StoredObject> listedAgain = new ArrayDeque<>();
+    /**
+     * Record batches of a partition.
+     *
+     * @param start the partition's first offset, which can be inside the first batch
+     * @param batches whole batches, from position to limit; the caller may change them
+     */
+    public record Batches(String topic, PartitionId partition, long start, ByteBuffer batches) {}
 
-    private int index;
-    private int replaced = -1;
-    private int lists;
+    /**
+     * Prepares to read some topics.
+     *
+     * @param skipsDamage whether to continue after a missing or damaged object, instead of failing
+     */
+    public BackupInput(BackupReader reader, RestorePoint point, List<TopicDefinition> topics, boolean skipsDamage) {
+        this.point = point;
+        this.store = reader.open(point.key().copy());
+        this.skipsDamage = skipsDamage;
+        var wanted = topics.stream()
+                .flatMap(topic -> RestorePoint.partitionsOf(topic).map(id -> Map.entry(topic.name(), id)))
+                .toList();
+        this.reads = new ReadAhead<>(
+                wanted.stream()
+                        .flatMap(each -> objects(each.getKey(), each.getValue()))
+                        .iterator(),
+                each -> each.object.bytes(),
+                each -> store.read(each.partition, each.object),
+                reader.threads());
+    }
 
-    private BackupInput(BackupStore store, BackupMetadata metadata, List<TopicDefinition> topics, long timeMs)
-            throws IOException {
-        this.store = store;
-        this.timeMs = timeMs;
-        var ids = new ArrayList<PartitionId>();
-        var ranges = new ArrayList<SnapshotHeader.Range>();
-        for (var topic : topics) {
-            IntStream.range(0, topic.partitions()).forEach(number -> {
-                ids.add(new PartitionId(TopicId.parse(topic.id()), number));
-                ranges.add(new SnapshotHeader.Range(topic.name(), number, 0, 0));
-            });
+    /** The objects with records, except those that a damaged index lists. */
+    private Stream<Wanted> objects(String topic, PartitionId partition) {
+        try {
+            var expanded = store.expand(partition, point.partition(partition));
+            expanded.damaged().forEach(this::damaged);
+            return expanded.objects().stream()
+                    .filter(object -> !object.index())
+                    .map(object -> new Wanted(topic, partition, object));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
-        this.partitions = List.copyOf(ids);
-        var saved = metadata.cluster();
-        this.header = new SnapshotHeader(
-                saved.clusterId(), timeMs, saved.term(), saved.configs(), topics, ranges, saved.security());
-        var only =
-                topics.size() == 1 ? Optional.of(TopicId.parse(topics.getFirst().id())) : Optional.<TopicId>empty();
-        store.partitions(only, (id, objects) -> PartitionCut.at(objects, timeMs).ifPresent(cut -> cuts.put(id, cut)));
-        cuts.keySet().retainAll(ids);
-        this.totalBytes = cuts.values().stream()
-                .flatMap(cut -> cut.objects().stream())
-                .mapToLong(StoredObject::bytes)
-                .sum();
-        this.reads = new ObjectReads(
-                store,
-                IntStream.range(0, partitions.size())
-                        .boxed()
-                        .flatMap(number -> Optional.ofNullable(cuts.get(partitions.get(number))).stream()
-                                .flatMap(cut -> cut.objects().stream())
-                                .map(object -> new ObjectReads.Wanted(number, partitions.get(number), object)))
-                        .iterator());
+    }
+
+    private void damaged(Damage damage) {
+        if (!skipsDamage) {
+            throw incomplete(point, List.of(damage));
+        }
+        skipped.add(damage);
+    }
+
+    /** The error of a restore that can't be complete, which names the first missing records. */
+    public static TakhinException incomplete(RestorePoint point, List<Damage> damaged) {
+        var first = damaged.getFirst();
+        return TakhinException.of(
+                        ErrorCode.BAD_DATA,
+                        "the restore point can't be restored completely: "
+                                + first.text(point.metadata().names())
+                                + " (" + first.key() + ")"
+                                + (damaged.size() > 1 ? ", and " + (damaged.size() - 1) + " more" : ""))
+                .withHint("takhin backup verify URL names the newest intact restore point; --allow-incomplete restores"
+                        + " this one without these records");
+    }
+
+    /** The restore point. */
+    public RestorePoint point() {
+        return point;
+    }
+
+    /** Whether it continues after a missing or damaged object. */
+    public boolean skipsDamage() {
+        return skipsDamage;
+    }
+
+    /** The objects that were left out so far. */
+    public List<Damage> skipped() {
+        return List.copyOf(skipped);
     }
 
     /**
-     * Lists what to read.
+     * The next batches; empty after the last ones.
      *
-     * @param metadata the metadata at the time
-     * @param timeMs the time, in ms since the epoch
+     * @throws TakhinException with BAD_DATA if an object is missing or damaged
      */
-    public static BackupInput open(BackupStore store, BackupMetadata metadata, long timeMs) throws IOException {
-        return new BackupInput(store, metadata, metadata.cluster().topics(), timeMs);
-    }
-
-    /** Lists what to read of one topic. */
-    public static BackupInput open(BackupStore store, BackupMetadata metadata, TopicDefinition topic, long timeMs)
-            throws IOException {
-        return new BackupInput(store, metadata, List.of(topic), timeMs);
-    }
-
-    @Override
-    public SnapshotHeader header() {
-        return header;
-    }
-
-    /** The size of the objects to read, in bytes. */
-    public long totalBytes() {
-        return totalBytes;
-    }
-
-    @Override
-    public Optional<Frame.Batches> next() throws IOException {
-        while (true) {
-            var part = parts.poll();
-            if (part == null) {
-                if (!readObject()) {
-                    return Optional.empty();
+    public Optional<Batches> next() throws IOException {
+        for (var read = reads.next(); read.isPresent(); read = reads.next()) {
+            var wanted = read.get().wanted();
+            try {
+                var batches = read.get().result();
+                long start = point.partition(wanted.partition).start();
+                while (batches.hasRemaining() && BatchFormat.endOffsetAt(batches, batches.position()) <= start) {
+                    batches.position(batches.position() + (int) BatchFormat.sizeAt(batches, batches.position()));
                 }
-                continue;
-            }
-            var cut = Objects.requireNonNull(cuts.get(partitions.get(index)), "planned");
-            if (cut.isGapBefore(part.range()) && listAgain()) {
-                continue;
-            }
-            var batches = cut.take(part);
-            requireComplete(cut);
-            if (batches.hasRemaining()) {
-                return Optional.of(new Frame.Batches(0, index, batches));
+                if (batches.hasRemaining()) {
+                    return Optional.of(new Batches(wanted.topic, wanted.partition, start, batches));
+                }
+            } catch (DamagedObjectException e) {
+                damaged(new Damage(wanted.partition, wanted.object, e));
             }
         }
-    }
-
-    private boolean readObject() throws IOException {
-        var again = listedAgain.poll();
-        if (again != null) {
-            add(again, () -> store.records(partitions.get(index), again));
-            return true;
-        }
-        var read = reads.next();
-        if (read.isEmpty()) {
-            return false;
-        }
-        var wanted = read.get().wanted();
-        if (wanted.index() != index) {
-            index = wanted.index();
-            lists = 0;
-        }
-        if (index != replaced) {
-            add(wanted.object(), read.get()::parts);
-        }
-        return true;
-    }
-
-    private interface Parts {
-        List<RecordObject.Part> read() throws IOException;
-    }
-
-    private void add(StoredObject object, Parts content) throws IOException {
-        try {
-            parts.addAll(content.read());
-        } catch (NoSuchFileException e) {
-            if (!listAgain()) {
-                throw TakhinException.of(ErrorCode.BAD_DATA, "missing object in the backup: " + object.key());
-            }
-        }
-    }
-
-    /** Lists the current partition again; false if that was done too often. */
-    private boolean listAgain() throws IOException {
-        if (++lists > LISTS_MAX) {
-            return false;
-        }
-        var partition = partitions.get(index);
-        long end = Objects.requireNonNull(cuts.get(partition), "planned").end();
-        replaced = index;
-        parts.clear();
-        listedAgain.clear();
-        PartitionCut.at(store.partition(partition), timeMs)
-                .ifPresent(cut -> cut.objects().stream()
-                        .filter(object -> StoredRange.of(
-                                        object.key().substring(object.key().lastIndexOf('/') + 1))
-                                .filter(range -> range.end() >= end)
-                                .isPresent())
-                        .forEach(listedAgain::add));
-        return true;
-    }
-
-    private void requireComplete(PartitionCut cut) {
-        if (!cut.gaps().isEmpty()) {
-            var gap = cut.gaps().getFirst();
-            var range = header.ranges().get(index);
-            throw TakhinException.of(
-                    ErrorCode.BAD_DATA,
-                    "the backup has no records " + gap.from() + " to " + (gap.to() - 1) + " of " + range.topic() + " "
-                            + range.partition() + " (" + BackupKeys.records(store.clusterId(), partitions.get(index))
-                            + ")");
-        }
-    }
-
-    @Override
-    public List<SnapshotHeader.Range> ranges() {
-        return IntStream.range(0, partitions.size())
-                .mapToObj(number -> {
-                    var range = header.ranges().get(number);
-                    var cut = cuts.get(partitions.get(number));
-                    return cut == null
-                            ? range
-                            : new SnapshotHeader.Range(range.topic(), range.partition(), cut.start(), cut.end());
-                })
-                .toList();
+        return Optional.empty();
     }
 
     @Override

@@ -1,32 +1,57 @@
 package io.takhin.common.backup;
 
+import io.takhin.common.admin.cluster.NodeConfig;
 import io.takhin.common.admin.security.Quota;
+import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.json.Doc;
+import io.takhin.common.model.TopicId;
 import io.takhin.common.security.Acl;
-import io.takhin.common.snapshot.SnapshotHeader;
+import io.takhin.common.security.Authorization;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
-@Doc("The metadata of a cluster in a backup. Has no private keys, tokens or passwords, but what verifies passwords.")
+@Doc("The metadata of a cluster in a backup. It has no private keys, tokens or passwords, but password hashes.")
 public record BackupMetadata(
-        @Doc("Version of the format, 1.") int version,
+        @Doc("The topics, by name.") List<TopicDefinition> topics,
 
-        @Doc("Topics, configs and security settings, without ranges.")
-        SnapshotHeader cluster,
+        @Doc("Configs of nodes and consumer groups that were set at run time.")
+        List<NodeConfig> configs,
+
+        @Doc("The defaults of topic configs that the node's configuration file changed.")
+        Map<String, String> topicDefaults,
+
+        @Doc("Whether permissions are ignored, logged or enforced.")
+        Authorization authorization,
+
+        @Doc("Whether nodes accept only TLS connections from each other.")
+        boolean nodeTls,
 
         @Doc("Users with a password.") List<User> users,
         @Doc("Principals with all permissions.") List<String> superusers,
         @Doc("The access control list.") List<Acl> acls,
         @Doc("Quotas of clients.") List<Quota> quotas) {
 
-    /** The version of the format. */
-    public static final int VERSION = 1;
-
-    /** Copies the lists. */
+    /** Copies the collections. */
     public BackupMetadata {
+        topics = List.copyOf(topics);
+        configs = List.copyOf(configs);
+        topicDefaults = Map.copyOf(topicDefaults);
         users = List.copyOf(users);
         superusers = List.copyOf(superusers);
         acls = List.copyOf(acls);
         quotas = List.copyOf(quotas);
+    }
+
+    /** The topic with this name. */
+    public Optional<TopicDefinition> topic(String name) {
+        return topics.stream().filter(topic -> topic.name().equals(name)).findFirst();
+    }
+
+    /** The names of the topics by their ids. */
+    public Map<TopicId, String> names() {
+        return topics.stream().collect(Collectors.toMap(topic -> TopicId.parse(topic.id()), TopicDefinition::name));
     }
 
     @Doc("A user's password for one mechanism, hashed (RFC 5802).")

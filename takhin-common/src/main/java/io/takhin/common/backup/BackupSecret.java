@@ -5,7 +5,6 @@ import io.takhin.common.error.TakhinException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.HexFormat;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -14,19 +13,17 @@ import javax.crypto.spec.SecretKeySpec;
 public final class BackupSecret {
 
     private static final int KEY_BYTES = 32;
-
-    /** Bytes of {@link #id}. */
-    static final int ID_BYTES = 4;
+    private static final int ID_BYTES = 4;
 
     private final SecretKey key;
-    private final byte[] id;
+    private final String id;
 
     private BackupSecret(byte[] key) {
         this.key = new SecretKeySpec(key, "AES");
         try {
             var digest = MessageDigest.getInstance("SHA-256");
             digest.update("takhin backup key".getBytes(StandardCharsets.US_ASCII));
-            this.id = Arrays.copyOf(digest.digest(key), ID_BYTES);
+            this.id = HexFormat.of().formatHex(digest.digest(key), 0, ID_BYTES);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
@@ -54,8 +51,8 @@ public final class BackupSecret {
         return key;
     }
 
-    /** Tells keys apart, so that a wrong one is named as the reason. Does not reveal the key. */
-    byte[] id() {
-        return id.clone();
+    /** Eight hexadecimal digits that identify the key without revealing it. */
+    public String id() {
+        return id;
     }
 }

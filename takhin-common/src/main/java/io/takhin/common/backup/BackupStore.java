@@ -1,239 +1,231 @@
 package io.takhin.common.backup;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
 import io.takhin.common.store.ObjectStore;
-import io.takhin.common.store.StoredObject;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.time.Instant;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
-/** Reads the backup of a cluster from a store. Thread-safe. Damaged objects are named by their keys. */
-public final class BackupStore {
+/**
+ * Stores and reads the objects of one {@link FullCopy}. Thread-safe. Every read verifies the object, and throws
+ * {@link DamagedObjectException} if it is missing or not what was stored.
+ *
+ * @param secret the key of the copy; empty if it is not encrypted
+ */
+public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecret> secret) {
 
-    /** A node that has stored nothing for this much longer than others has left, or does not work. */
-    private static final long BEHIND_MS = 10 * 60_000L;
+    /** Maximum size of a manifest's JSON, in bytes: enough for more than 10,000 partitions with long histories. */
+    private static final int JSON_BYTES_MAX = 96 << 20;
 
-    private final ObjectStore store;
-    private final String clusterId;
-    private final Optional<BackupSecret> secret;
+    /** The content of an index. */
+    private record Index(List<ObjectRef> objects) {}
 
-    /** The backup of a cluster. */
-    public BackupStore(ObjectStore store, String clusterId, Optional<BackupSecret> secret) {
-        this.store = store;
-        this.clusterId = clusterId;
-        this.secret = secret;
-    }
-
-    /**
-     * The backup of a cluster, or of the only one in the store.
-     *
-     * @throws TakhinException with NOT_FOUND if there is no backup, or none of this cluster; with USAGE if there are
-     *     several and none is named
-     */
-    public static BackupStore of(ObjectStore store, Optional<String> clusterId, Optional<BackupSecret> secret)
-            throws IOException {
-        var found = store.directories("");
-        if (found.isEmpty()) {
-            throw TakhinException.of(ErrorCode.NOT_FOUND, "there is no backup at this URL");
-        }
-        if (clusterId.isPresent() && !found.contains(clusterId.get())) {
-            throw TakhinException.of(
-                    ErrorCode.NOT_FOUND,
-                    "there is no backup of cluster " + clusterId.get() + ", but of " + String.join(", ", found));
-        }
-        if (clusterId.isEmpty() && found.size() > 1) {
-            throw TakhinException.of(
-                            ErrorCode.USAGE, "there are backups of several clusters: " + String.join(", ", found))
-                    .withHint("name one with --cluster");
-        }
-        return new BackupStore(store, clusterId.orElseGet(found::getFirst), secret);
-    }
-
-    /** The cluster. */
-    public String clusterId() {
-        return clusterId;
-    }
-
-    /** The times from which on there is metadata, in ms since the epoch, the oldest first. */
-    public List<Long> metadataTimes() throws IOException {
-        var prefix = BackupKeys.metadata(clusterId);
-        var times = new ArrayList<Long>();
-        store.list(prefix, object -> {
-            var name = object.key().substring(prefix.length());
-            if (name.matches("\\d{13}")) {
-                times.add(Long.parseLong(name));
-            }
-        });
-        return times;
-    }
-
-    /**
-     * The metadata at a time.
-     *
-     * @throws TakhinException with NOT_FOUND if the backup began later
-     */
-    public BackupMetadata metadata(long timeMs) throws IOException {
-        var times = metadataTimes();
-        long newest = times.stream()
-                .filter(time -> time <= timeMs)
-                .reduce((_, later) -> later)
-                .orElseThrow(() -> TakhinException.of(
-                        ErrorCode.NOT_FOUND,
-                        times.isEmpty()
-                                ? "the backup of cluster " + clusterId + " has no metadata"
-                                : "the backup begins at " + Instant.ofEpochMilli(times.getFirst())));
-        return read(BackupKeys.metadata(clusterId, newest), BackupMetadata.class, BackupMetadata.VERSION);
-    }
-
-    /** Until when each node has stored its partitions, in ms since the epoch, by its id. */
-    public SortedMap<Integer, Long> progress() throws IOException {
-        var prefix = BackupKeys.nodes(clusterId);
-        var keys = new ArrayList<String>();
-        store.list(prefix, object -> keys.add(object.key()));
-        var progress = new TreeMap<Integer, Long>();
-        for (var key : keys) {
-            if (key.substring(prefix.length()).matches("\\d{1,9}")) {
-                progress.put(
-                        Integer.parseInt(key.substring(prefix.length())),
-                        read(key, BackupProgress.class, BackupProgress.VERSION).untilMs());
-            }
-        }
-        return progress;
-    }
-
-    /**
-     * The newest time at which everything is stored, in ms since the epoch; empty before the first copy is complete.
-     * Ignores nodes that are ten minutes behind others, whose partitions have other leaders.
-     */
-    public static Optional<Long> newest(Map<Integer, Long> progress) {
-        long best = progress.values().stream().mapToLong(Long::longValue).max().orElse(0);
-        return progress.values().stream()
-                .filter(untilMs -> untilMs >= best - BEHIND_MS)
-                .min(Long::compare);
-    }
-
-    /** What all versions of an object in JSON have. */
+    /** What all versions of markers and manifests have. */
     private record Versioned(int version) {}
 
-    private <R extends Record> R read(String key, Class<R> type, int version) throws IOException {
-        var object = store.get(key);
-        return named(key, () -> {
-            var json = Sealed.read(key, ByteBuffer.wrap(object), secret);
-            var bytes = new byte[json.remaining()];
-            json.get(bytes);
-            try {
-                int found = RecordJson.read(bytes, Versioned.class, RecordJson.Unknown.IGNORE).version;
-                if (found > version) {
-                    throw TakhinException.of(
-                                    ErrorCode.BAD_DATA, "unsupported version " + found + " of the backup format")
-                            .withHint("use the release of takhin that stored it, or a newer one");
+    /**
+     * The objects of a partition with those that its indexes list.
+     *
+     * @param objects the objects with records and the readable indexes, ordered by offset
+     * @param damaged the indexes that could not be read
+     */
+    public record Expanded(List<ObjectRef> objects, List<Damage> damaged) {}
+
+    /** The key of an object of a partition. */
+    public String key(PartitionId partition, ObjectRef object) {
+        return copy.records(partition) + object.name();
+    }
+
+    /**
+     * Stores record batches, from position to limit, that cover the offsets from {@code base} to before {@code end}.
+     */
+    public ObjectRef putRecords(
+            PartitionId partition, String writer, long sequence, long base, long end, int level, ByteBuffer batches)
+            throws IOException {
+        int bytes = batches.remaining();
+        var object = new ObjectRef(writer, sequence, base, end, checksum(batches), bytes, false, level, bytes);
+        put(key(partition, object), batches, secret);
+        return object;
+    }
+
+    /** Stores an index of consecutive objects of one level. */
+    public ObjectRef putIndex(PartitionId partition, String writer, long sequence, List<ObjectRef> objects)
+            throws IOException {
+        var content = compressed(RecordJson.toBytes(new Index(objects)));
+        var index = new ObjectRef(
+                writer,
+                sequence,
+                objects.getFirst().base(),
+                objects.getLast().end(),
+                checksum(content),
+                content.remaining(),
+                true,
+                objects.getFirst().level() + 1,
+                objects.stream().mapToLong(ObjectRef::recordBytes).sum());
+        put(key(partition, index), content, secret);
+        return index;
+    }
+
+    /** Reads the content of an object of a partition. */
+    public ByteBuffer read(PartitionId partition, ObjectRef object) throws IOException {
+        var key = key(partition, object);
+        var content = get(key, secret);
+        if (content.remaining() != object.bytes() || checksum(content) != object.checksum()) {
+            throw new DamagedObjectException(key, "the object is not the one that the manifest names");
+        }
+        return content;
+    }
+
+    /** Reads the objects that an index lists. */
+    List<ObjectRef> index(PartitionId partition, ObjectRef index) throws IOException {
+        var key = key(partition, index);
+        return parse(key, inflated(key, read(partition, index)), Index.class).objects;
+    }
+
+    /** Reads the indexes of a partition, as far as they cover its offsets. */
+    public Expanded expand(PartitionId partition, StoredPartition stored) throws IOException {
+        var expanded = new Expanded(new ArrayList<>(), new ArrayList<>());
+        expand(partition, stored.start(), stored.objects(), expanded);
+        return expanded;
+    }
+
+    private void expand(PartitionId partition, long start, List<ObjectRef> objects, Expanded into) throws IOException {
+        for (var object : objects) {
+            if (object.end() > start) {
+                try {
+                    var listed = object.index() ? index(partition, object) : List.<ObjectRef>of();
+                    into.objects.add(object);
+                    expand(partition, start, listed, into);
+                } catch (DamagedObjectException e) {
+                    into.damaged.add(new Damage(partition, object, e));
                 }
-                return RecordJson.read(bytes, type, RecordJson.Unknown.IGNORE);
-            } catch (JsonFormatException e) {
-                throw TakhinException.of(ErrorCode.BAD_DATA, "damaged object in the backup: " + e.getMessage(), e);
             }
-        });
+        }
     }
 
     /**
-     * Reads and verifies an object with records.
-     *
-     * @throws TakhinException with BAD_DATA if it is damaged; the message has its key
-     * @throws java.nio.file.NoSuchFileException if it was deleted, e.g. because it was joined with others
+     * Finds the objects of a partition that are missing or have another size, with one listing instead of reading them.
+     * Listings may be outdated, so an object is read before it is reported.
      */
-    List<RecordObject.Part> records(PartitionId partition, StoredObject object) throws IOException {
-        var bytes = store.get(object.key());
-        return named(object.key(), () -> RecordObject.read(partition, bytes, secret));
-    }
-
-    /** The objects of a partition. */
-    public PartitionObjects partition(PartitionId partition) throws IOException {
-        var prefix = BackupKeys.records(clusterId, partition);
-        var objects = new ArrayList<StoredObject>();
-        store.list(prefix, objects::add);
-        return PartitionObjects.of(prefix, objects);
-    }
-
-    /** The topics with records, also deleted ones. */
-    public List<TopicId> topics() throws IOException {
-        var topics = new ArrayList<TopicId>();
-        for (var name : store.directories(BackupKeys.records(clusterId))) {
-            try {
-                topics.add(TopicId.parse(name));
-            } catch (IllegalArgumentException e) {
-                // Not written by takhin.
+    public List<Damage> missing(PartitionId partition, Expanded expanded) throws IOException {
+        var sizes = new HashMap<String, Long>();
+        store.list(copy.records(partition), object -> sizes.put(object.key(), object.bytes()));
+        var damaged = new ArrayList<>(expanded.damaged);
+        for (var object : expanded.objects) {
+            if (sizes.getOrDefault(key(partition, object), -1L) != (long) object.bytes() + Envelope.overhead(secret)) {
+                verify(partition, object).ifPresent(damaged::add);
             }
         }
-        return topics;
+        return damaged;
     }
 
-    /**
-     * Passes the objects of all partitions to {@code each}, one partition after the other.
-     *
-     * @param topic only this one; all if empty
-     */
-    public void partitions(Optional<TopicId> topic, BiConsumer<PartitionId, PartitionObjects> each) throws IOException {
-        var records = BackupKeys.records(clusterId);
-        var group = new ArrayList<StoredObject>();
-        store.list(topic.map(id -> records + id + "/").orElse(records), object -> {
-            if (!group.isEmpty() && !prefix(records, object).equals(prefix(records, group.getFirst()))) {
-                pass(records, group, each);
-                group.clear();
-            }
-            group.add(object);
-        });
-        if (!group.isEmpty()) {
-            pass(records, group, each);
-        }
-    }
-
-    private static void pass(
-            String records, List<StoredObject> objects, BiConsumer<PartitionId, PartitionObjects> each) {
-        var prefix = prefix(records, objects.getFirst());
-        PartitionId partition;
+    /** Reads an object back; empty if it is intact. */
+    public Optional<Damage> verify(PartitionId partition, ObjectRef object) throws IOException {
         try {
-            var names = prefix.substring(records.length()).split("/", -1);
-            partition = new PartitionId(TopicId.parse(names[0]), Integer.parseInt(names[1]));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            // Not written by takhin.
-            return;
+            read(partition, object);
+            return Optional.empty();
+        } catch (DamagedObjectException e) {
+            return Optional.of(new Damage(partition, object, e));
         }
-        each.accept(partition, PartitionObjects.of(prefix, objects));
     }
 
-    /** The key up to the partition. */
-    private static String prefix(String records, StoredObject object) {
-        int topic = object.key().indexOf('/', records.length());
-        return object.key().substring(0, object.key().indexOf('/', topic + 1) + 1);
+    /** Stores a manifest, and returns its size in bytes. */
+    public int putManifest(ManifestKey key, Manifest manifest) throws IOException {
+        var json = RecordJson.toBytes(manifest);
+        if (json.length > JSON_BYTES_MAX) {
+            throw new IOException("the manifest has " + json.length + " bytes, more than " + JSON_BYTES_MAX);
+        }
+        var content = compressed(json);
+        put(key.key(), content, secret);
+        return content.remaining();
     }
 
-    private static <T> T named(String key, Supplier<T> read) {
+    Manifest manifest(ManifestKey key) throws IOException {
+        return versioned(key.key(), inflated(key.key(), get(key.key(), secret)), Manifest.class);
+    }
+
+    /** Stores the marker of a writer. */
+    public void putMarker(WriterMarker marker) throws IOException {
+        put(copy.control() + marker.id(), ByteBuffer.wrap(RecordJson.toBytes(marker)), Optional.empty());
+    }
+
+    /** Reads the marker of a writer. It needs no key. */
+    public WriterMarker marker(String writer) throws IOException {
+        var key = copy.control() + writer;
+        var content = get(key, Optional.empty());
+        var json = new byte[content.remaining()];
+        content.get(json);
+        return versioned(key, json, WriterMarker.class);
+    }
+
+    void put(String key, ByteBuffer content, Optional<BackupSecret> encryption) throws IOException {
+        try (var memory = Arena.ofConfined()) {
+            store.put(key, Envelope.seal(key, content, encryption, memory));
+        }
+    }
+
+    ByteBuffer get(String key, Optional<BackupSecret> encryption) throws IOException {
         try {
-            return read.get();
-        } catch (TakhinException e) {
-            var error = e.error();
-            throw new TakhinException(
-                    new AdminError(
-                            error.code(),
-                            error.message() + " (" + key + ")",
-                            error.retryable(),
-                            error.applied(),
-                            error.hint()),
-                    e);
+            return Envelope.open(key, store.get(key), encryption);
+        } catch (NoSuchFileException e) {
+            throw new DamagedObjectException(key, "the object is missing");
         }
+    }
+
+    private static <R extends Record> R versioned(String key, byte[] json, Class<R> type) throws IOException {
+        int version = parse(key, json, Versioned.class).version;
+        if (version > Manifest.VERSION) {
+            throw TakhinException.of(
+                            ErrorCode.BAD_DATA,
+                            "unsupported version " + version + " of the backup format (" + key + ")")
+                    .withHint("use the release of takhin that stored it, or a newer one");
+        }
+        return parse(key, json, type);
+    }
+
+    private static <R extends Record> R parse(String key, byte[] json, Class<R> type) throws DamagedObjectException {
+        try {
+            return RecordJson.read(json, type, RecordJson.Unknown.IGNORE);
+        } catch (JsonFormatException e) {
+            throw new DamagedObjectException(key, "invalid JSON: " + e.getMessage());
+        }
+    }
+
+    private static ByteBuffer compressed(byte[] json) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(json);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    private static byte[] inflated(String key, ByteBuffer content) throws DamagedObjectException {
+        var bytes = new ByteArrayInputStream(
+                content.array(), content.arrayOffset() + content.position(), content.remaining());
+        try (var in = new GZIPInputStream(bytes)) {
+            return in.readNBytes(JSON_BYTES_MAX);
+        } catch (IOException e) {
+            throw new DamagedObjectException(key, "invalid gzip data: " + e.getMessage());
+        }
+    }
+
+    private static int checksum(ByteBuffer content) {
+        var crc = new CRC32C();
+        crc.update(content.duplicate());
+        return (int) crc.getValue();
     }
 }

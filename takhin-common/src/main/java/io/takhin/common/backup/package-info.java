@@ -1,4 +1,7 @@
-/** The format of continuous backups in an {@link io.takhin.common.store.ObjectStore}. */
+/**
+ * The format of backups in an {@link io.takhin.common.store.ObjectStore}, and everything that reads it. The format is
+ * specified in docs/backup-format.md.
+ */
 @NullMarked
 package io.takhin.common.backup;
 

@@ -7,23 +7,25 @@ import java.time.Duration;
 @Doc("Continuous backups in an object store. The same on all nodes of a cluster.")
 public record BackupConfig(
         @Setting("")
-        @Doc("Where to store records and metadata: s3://BUCKET/PREFIX?region=REGION&endpoint=https://minio:9000"
-                + " or file:///srv/backup, a directory that all nodes share. Empty for no backup. S3 credentials are"
-                + " those of AWS's tools: environment variables, ~/.aws/credentials or the machine's role.")
+        @Doc("Where to store records and metadata: s3://BUCKET/PREFIX?region=REGION&endpoint=https://minio:9000 or"
+                + " file:///srv/backup, a directory that all nodes share. Empty for no backup. S3 credentials are"
+                + " those of AWS's tools: environment variables, web identity, profiles in ~/.aws or the machine's"
+                + " role.")
         String url,
 
         @Setting("")
         @Doc("File with the key that encrypts the backup, readable only by its owner (chmod 600): 64 hexadecimal"
-                + " digits, as from openssl rand -hex 32. Without this key the backup can't be read. Empty for none.")
+                + " digits, as from openssl rand -hex 32. Without this key the backup can't be read."
+                + " Another key begins a new full copy; earlier restore points need the earlier key. Empty for none.")
         String keyFile,
 
         @Setting(value = "1m", min = "1s", max = "1d")
-        @Doc("How often the newest records are stored: what a disaster can lose. Each partition with new records costs"
+        @Doc("The time between restore points: what a disaster can lose. Each partition with new records costs"
                 + " a request.")
         Duration interval,
 
         @Setting(value = "7d", min = "1h", max = "36500d")
-        @Doc("The age of the oldest state that can be restored. What only older states need is deleted.")
+        @Doc("How far back restore points are kept. What only older ones need is deleted.")
         Duration retention,
 
         @Setting(value = "0B", min = "0B")

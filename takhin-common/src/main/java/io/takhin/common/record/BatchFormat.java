@@ -85,6 +85,11 @@ public final class BatchFormat {
 
     private BatchFormat() {}
 
+    /** The offset after the last record of the batch at a position. */
+    public static long endOffsetAt(ByteBuffer batches, int position) {
+        return batches.getLong(position) + batches.getInt(position + LAST_OFFSET_DELTA) + 1;
+    }
+
     /** The size of the batch at a position according to its length field, header included; not validated. */
     public static long sizeAt(ByteBuffer batches, int position) {
         return (long) batches.getInt(position + LENGTH) + PREFIX;

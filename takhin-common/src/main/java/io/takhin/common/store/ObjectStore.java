@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  */
 public interface ObjectStore extends AutoCloseable {
 
-    /** Maximum size of an object, in bytes. */
-    int OBJECT_BYTES_MAX = 64 << 20;
+    /** Maximum size of an object, in bytes. It exceeds the largest record batch. */
+    int OBJECT_BYTES_MAX = 100 << 20;
 
     /**
      * Stores an object, or replaces it. Other readers see either all of it or nothing; when this returns, it is
@@ -34,14 +34,14 @@ public interface ObjectStore extends AutoCloseable {
     byte[] get(String key) throws IOException;
 
     /**
-     * Passes all objects whose keys start with {@code prefix} to {@code each}, in the order of their keys, on the
-     * calling thread. An object that is stored or deleted in the meantime may be missing.
+     * Passes all objects whose keys start with {@code prefix} to {@code each}, in any order, on the calling thread. An
+     * object that is stored or deleted in the meantime may be missing.
      */
     void list(String prefix, Consumer<StoredObject> each) throws IOException;
 
     /**
-     * The names between {@code prefix}, which is empty or ends with a slash, and the next slash; sorted. Their objects
-     * may have been deleted.
+     * The names between {@code prefix}, which is empty or ends with a slash, and the next slash, in any order. Their
+     * objects may have been deleted.
      */
     List<String> directories(String prefix) throws IOException;
 

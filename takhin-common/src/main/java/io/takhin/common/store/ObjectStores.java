@@ -44,6 +44,11 @@ public final class ObjectStores {
         };
     }
 
+    /** Opens a directory as a store. It is not created. */
+    public static ObjectStore open(Path directory) {
+        return new FileStore(directory.toAbsolutePath());
+    }
+
     private static URI parsed(String url) {
         // First, as no message may have what could be a password.
         if (url.contains("@")) {

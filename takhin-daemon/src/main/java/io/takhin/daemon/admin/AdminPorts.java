@@ -1,6 +1,8 @@
 package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.transaction.TransactionList;
+import io.takhin.common.backup.write.Cut;
+import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.port.RecordBatches;
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
  * @param records the records of the open backend; before that its methods throw the same
  * @param groups the consumer groups; throws NO_LEADER until their coordinators have started
  * @param transactions returns the open transactions that this node coordinates; throws the same
+ * @param cut makes a consistent cut for a backup; only called while the backend is open
  * @param rules validates topic configs
  * @param decompression checks batches before they are decompressed
  */
@@ -27,5 +30,6 @@ public record AdminPorts(
         RecordBatches records,
         Supplier<ConsumerGroupAdmin> groups,
         Supplier<CompletableFuture<TransactionList.Reply>> transactions,
+        Supplier<CompletableFuture<Outcome<Cut>>> cut,
         TopicConfigRules rules,
         DecompressionLimit decompression) {}

@@ -176,6 +176,11 @@ final class Routes {
         add(AdminMethods.CLUSTER_UPGRADE, cluster(ALTER), operator(ClusterAdmin::upgrade));
         add(AdminMethods.CLUSTER_BALANCE, cluster(ALTER), operator(ClusterAdmin::balance));
         add(AdminMethods.CLUSTER_RECOVER_GROUP, cluster(ALTER), operator(ClusterAdmin::recover));
+        // Whoever may alter the cluster can make any user a superuser, so the password hashes grant nothing more.
+        add(
+                AdminMethods.BACKUP_CUT,
+                cluster(ALTER),
+                whenOpen(_ -> (_, call) -> call.read(ports.cut().get())));
         add(AdminMethods.SNAPSHOT_CREATE, cluster(ALTER), operator(ClusterAdmin::snapshot));
         add(
                 SecurityMethods.USER_LIST,

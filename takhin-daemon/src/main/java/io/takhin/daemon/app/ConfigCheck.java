@@ -46,7 +46,7 @@ public final class ConfigCheck {
         collect(problems, () -> AdminTls.of(configuration.admin()));
         collect(problems, () -> SchemaRegistry.of(configuration.ui()));
         collect(problems, () -> OwnCertificate.of(configuration));
-        collect(problems, () -> new NodeBackup(configuration.backup()).close());
+        collect(problems, () -> new NodeBackup(configuration).close());
         collect(problems, () -> CoordinatorOptions.check(configuration.groups()));
         collect(problems, () -> LogOptions.rules(configuration));
         collect(problems, () -> RaftNodeConfig.check(configuration));

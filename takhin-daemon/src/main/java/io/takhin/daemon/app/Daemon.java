@@ -83,7 +83,7 @@ final class Daemon implements AutoCloseable {
         });
         this.records = new MeteredRecords(backend, backend::metadata);
         this.rules = LogOptions.rules(configuration);
-        this.backup = new NodeBackup(configuration.backup());
+        this.backup = new NodeBackup(configuration);
         faults.watch("backup-failing", backup::problem);
         this.security = NodeSecurity.open(configuration, directory.path());
         this.kafka = KafkaServer.bind(configuration, security, memory);
@@ -139,6 +139,7 @@ final class Daemon implements AutoCloseable {
                             records,
                             kafka::groupAdmin,
                             kafka::transactions,
+                            backup::cut,
                             rules,
                             DecompressedSize::exceeds),
                     reports,
@@ -218,10 +219,11 @@ final class Daemon implements AutoCloseable {
             if (withConsensus) {
                 directory.linkRaftLog(configuration.raft().dir());
             }
-            var opened = withConsensus
+            var unguarded = withConsensus
                     ? consensus.open(directory.path(), progress::opened)
                     : new DirectBootstrap(configuration, rules, faults, memory, this::self, backup::deletable)
                             .open(directory.path(), progress::opened);
+            var opened = backup.guard(unguarded, rules);
             backend.open(opened);
             security.follow(opened, kafka.listeners()::closeInvalidLogins);
             LOG.atDebug().log("the backend is open");
@@ -241,7 +243,7 @@ final class Daemon implements AutoCloseable {
             backend.serving();
             probe.start();
             reports.start();
-            backup.start(opened, rules);
+            backup.start();
             if (withConsensus) {
                 new IsolationWatch(opened::isIsolated, this::rejectConnections, closed::get).start();
             }
@@ -340,8 +342,9 @@ final class Daemon implements AutoCloseable {
             probe.close();
             reports.close();
             backend.handOver();
-            backup.close();
             kafka.close();
+            // After the listeners, so that its last restore point has everything that they acknowledged.
+            backup.close();
             security.close();
             backend.close();
             admin.close();

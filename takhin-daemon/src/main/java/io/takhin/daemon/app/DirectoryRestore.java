@@ -1,18 +1,22 @@
 package io.takhin.daemon.app;
 
+import io.takhin.common.admin.cluster.NodeConfig;
+import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.BackupMetadata;
+import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.TopicId;
-import io.takhin.common.snapshot.SnapshotInput;
 import io.takhin.daemon.cluster.apply.InitialSnapshots;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataEvent;
@@ -30,35 +34,27 @@ import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Restores a snapshot to an empty directory, which becomes that of the first node of a new cluster. The cluster gets a
- * new id, so that it can't be confused with the original. {@code node.json} is written last. A damaged snapshot leaves
- * the directory empty; after an interruption, the next attempt continues.
+ * Restores a restore point to an empty directory, which becomes that of the first node of a new cluster. The cluster
+ * gets a new id, so that it can't be confused with the original. {@code node.json} is written last. A damaged backup
+ * leaves the directory empty; after an interruption, the next attempt continues.
  */
 public final class DirectoryRestore {
 
     /** Number of producer ids to skip after the largest known one, because their producers may still be running. */
     private static final int PRODUCER_IDS_SKIPPED = 10_000;
 
-    private final Path directory;
-    private final SnapshotInput snapshot;
-    private final Optional<BackupMetadata> access;
-    private final LongConsumer progress;
-
-    private DirectoryRestore(
-            Path directory, SnapshotInput snapshot, Optional<BackupMetadata> access, LongConsumer progress) {
-        this.access = access;
-        this.progress = progress;
-        this.directory = directory;
-        this.snapshot = snapshot;
-    }
+    private DirectoryRestore() {}
 
     /**
      * The node for the directory.
@@ -99,11 +95,10 @@ public final class DirectoryRestore {
     /**
      * Checks that a directory is missing, or belongs to this user and is empty or has only an interrupted restore.
      *
-     * @param command the command that restores, for the hint
      * @throws TakhinException with REFUSED if it is not
      */
-    public static void requireEmpty(Path directory, String command) throws IOException {
-        DirectoryOwner.require(directory, command);
+    public static void requireEmpty(Path directory) throws IOException {
+        DirectoryOwner.require(directory, "backup restore");
         if (Files.exists(directory)) {
             try (var entries = Files.list(directory)) {
                 // File systems create lost+found in the root of a new disk.
@@ -122,25 +117,29 @@ public final class DirectoryRestore {
     }
 
     /**
-     * Restores a saved state. If the process ended during an earlier attempt, the records in the logs are kept.
+     * Restores a restore point. If the process ended during an earlier attempt, the records in the logs are kept.
      *
-     * @param access the users, ACLs and quotas
-     * @param progress called after each frame with the number of bytes of batches read so far
+     * @param progress called after each object with the number of bytes of batches read so far
      * @throws TakhinException with REFUSED if the directory is not empty, CONFLICT if a process uses it, BAD_DATA if
-     *     the snapshot is damaged; the directory is empty then
-     * @throws IOException if the snapshot can't be read or the directory can't be written; the next attempt continues,
-     *     as after a TakhinException with STORAGE for a full disk
+     *     the backup is damaged; the directory is empty then
+     * @throws IOException if the backup can't be read or the directory can't be written; the next attempt continues, as
+     *     after a TakhinException with STORAGE for a full disk
      */
-    public static Restored restore(
-            Path path, Node node, SnapshotInput snapshot, Optional<BackupMetadata> access, LongConsumer progress)
+    public static Restored restore(Path path, Node node, BackupInput input, LongConsumer progress) throws IOException {
+        return restore(path, node, input, _ -> {}, progress);
+    }
+
+    /** The same with an observer of all batches. */
+    static Restored restore(
+            Path path, Node node, BackupInput input, Consumer<BackupInput.Batches> observer, LongConsumer progress)
             throws IOException {
-        requireEmpty(path, access.isPresent() ? "backup restore" : "snapshot restore");
+        requireEmpty(path);
         DaemonLog.hold();
         try (var directory = DataDirectory.take(path)) {
-            UnfinishedRestore.begin(directory.path(), snapshot.header());
+            UnfinishedRestore.begin(directory.path(), input);
             directory.linkRaftLog(node.raftDir());
             try {
-                return new DirectoryRestore(directory.path(), snapshot, access, progress).run(node);
+                return fill(directory.path(), node, input, observer, progress);
             } catch (TakhinException e) {
                 if (e.error().code() == ErrorCode.BAD_DATA) {
                     empty(directory.path());
@@ -156,27 +155,85 @@ public final class DirectoryRestore {
         }
     }
 
-    private Restored run(Node node) throws IOException {
+    /** Checks the metadata and reads all records as {@link #restore} would, but writes nothing. */
+    public static Restored dryRun(Node node, BackupInput input, LongConsumer progress) throws IOException {
+        var _ = metadata(new IdSource().draw().toString(), node, input.point().metadata(), List.of());
+        long bytes = 0;
+        for (var read = input.next(); read.isPresent(); read = input.next()) {
+            bytes += read.get().batches().remaining();
+            progress.accept(bytes);
+        }
+        return new Restored("", bytes);
+    }
+
+    /** The topics with records whose retention time has passed since a restore point, by name. */
+    public static List<String> expiredTopics(RestorePoint point, long nowMs) {
+        var rules = new KafkaTopicConfigRules(Map.of());
+        var defaults = new HashMap<>(point.metadata().topicDefaults());
+        defaults.putAll(rules.topicDefaults(point.metadata().configs().stream()
+                .filter(config -> config.node().equals(ClusterControl.ALL_NODES))
+                .collect(Collectors.toMap(NodeConfig::name, NodeConfig::value))));
+        rules.effective(Map.of()).forEach(config -> defaults.putIfAbsent(config.name(), config.value()));
+        return point.metadata().topics().stream()
+                .filter(topic -> {
+                    var configs = new HashMap<>(defaults);
+                    configs.putAll(topic.configs());
+                    long retentionMs = Long.parseLong(
+                            configs.getOrDefault("retention.ms", "-1").trim());
+                    return configs.getOrDefault("cleanup.policy", "").contains("delete")
+                            && retentionMs >= 0
+                            && retentionMs < nowMs - point.key().timeMs()
+                            && point.recordBytes(List.of(topic)) > 0;
+                })
+                .map(TopicDefinition::name)
+                .toList();
+    }
+
+    private static Restored fill(
+            Path directory, Node node, BackupInput input, Consumer<BackupInput.Batches> observer, LongConsumer progress)
+            throws IOException {
         var cluster = new IdSource().draw().toString();
         var ids = new RaftGroupIds(cluster, node.dataGroups());
+        var saved = input.point().metadata();
+        var image = metadata(
+                cluster, node, saved, RestoredSecurity.install(directory, new NodeName(cluster, node.id()), saved));
+        long bytes;
+        try (var store = logs(directory)) {
+            store.open(image.topics(), (_, _) -> {});
+            var replicas = new Replicas(store);
+            var records = new RestoredRecords(input, image, replicas, store);
+            bytes = records.fill(observer, progress);
+            image = image.with(
+                    List.of(new MetadataEvent.ProducerIdsAllocated(records.nextProducerId(), PRODUCER_IDS_SKIPPED)));
+            InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
+            InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
+        }
+        DirectoryInit.writeIdentity(directory, node.id(), cluster, node.dataGroups(), node.raft());
+        UnfinishedRestore.end(directory);
+        return new Restored(cluster, bytes);
+    }
+
+    /** The logs of a data directory, not yet opened. */
+    static KafkaReplicaStore logs(Path directory) {
+        return new KafkaReplicaStore(StorageOptions.in(directory.resolve("logs")), new KafkaTopicConfigRules(Map.of()));
+    }
+
+    /** The metadata of the new cluster, decided by the same rules as in a running one. */
+    private static MetadataImage metadata(
+            String cluster, Node node, BackupMetadata saved, List<SecurityChange> protection) {
         var image = accepted(MetadataImage.EMPTY, new MetadataCommand.FormatCluster(cluster, node.dataGroups()));
         image = accepted(image, new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
-        var changes = new ArrayList<SecurityChange>();
-        var security = snapshot.header().security();
-        if (security != null) {
-            changes.addAll(RestoredSecurity.install(directory, new NodeName(cluster, node.id()), security));
-        }
-        access.map(RestoredSecurity::access).ifPresent(changes::addAll);
-        for (var change : changes) {
+        for (var change : Stream.concat(protection.stream(), RestoredSecurity.access(saved).stream())
+                .toList()) {
             image = accepted(image, new MetadataCommand.ChangeSecurity(change, SaltSecret.draw()));
         }
-        for (var config : snapshot.header().configs()) {
+        for (var config : saved.configs()) {
             image = accepted(
                     image,
                     new MetadataCommand.AlterNodeConfigs(
                             config.node(), Map.of(config.name(), config.value()), List.of()));
         }
-        for (var topic : snapshot.header().topics()) {
+        for (var topic : saved.topics()) {
             image = accepted(
                     image,
                     new MetadataCommand.CreateTopic(
@@ -188,29 +245,14 @@ public final class DirectoryRestore {
                             topic.createdAtMs(),
                             topic.assignment() == null ? null : new ReplicaAssignment(topic.assignment())));
         }
-        var store = new KafkaReplicaStore(
-                StorageOptions.in(directory.resolve("logs")), new KafkaTopicConfigRules(Map.of()));
-        long bytes;
-        try (store) {
-            store.open(image.topics(), (_, _) -> {});
-            var replicas = new Replicas(store);
-            var records = new RestoredRecords(snapshot, image, replicas, store);
-            bytes = records.fill(progress);
-            image = image.with(
-                    List.of(new MetadataEvent.ProducerIdsAllocated(records.nextProducerId(), PRODUCER_IDS_SKIPPED)));
-            InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
-            InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
-        }
-        DirectoryInit.writeIdentity(directory, node.id(), cluster, node.dataGroups(), node.raft());
-        UnfinishedRestore.end(directory);
-        return new Restored(cluster, bytes);
+        return image;
     }
 
     private static MetadataImage accepted(MetadataImage image, MetadataCommand command) {
         return switch (MetadataMachine.decide(image, command)) {
             case Decision.Accepted(var events) -> image.with(events);
             case Decision.Rejected(var rejection) ->
-                throw TakhinException.of(ErrorCode.BAD_DATA, "the snapshot is inconsistent: " + rejection.message());
+                throw TakhinException.of(ErrorCode.BAD_DATA, "the backup is inconsistent: " + rejection.message());
         };
     }
 

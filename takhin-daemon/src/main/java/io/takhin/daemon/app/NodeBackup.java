@@ -2,7 +2,9 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.backup.BackupSecret;
+import io.takhin.common.backup.write.Cut;
 import io.takhin.common.config.BackupConfig;
+import io.takhin.common.config.Configuration;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
@@ -10,35 +12,60 @@ import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.ObjectStores;
 import io.takhin.daemon.backup.Backup;
 import io.takhin.daemon.backup.BackupOptions;
+import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.port.log.TopicConfigRules;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The continuous backup of this node, if one is configured. Started and closed by the thread that opens the node. */
+/**
+ * Connects the configuration and the life cycle of a node to its {@link Backup}. Opened and closed by the thread that
+ * opens the node; the other methods are thread-safe.
+ */
 final class NodeBackup implements AutoCloseable {
 
     private final Optional<BackupOptions> options;
     private final boolean keepsRecords;
-    private volatile @Nullable Backup running;
+    private volatile @Nullable Backup opened;
+    private volatile boolean started;
 
     /**
      * Reads the configuration.
      *
      * @throws TakhinException with USAGE if the URL or the file with the key is invalid
      */
-    NodeBackup(BackupConfig config) {
+    NodeBackup(Configuration configuration) {
+        var config = configuration.backup();
         this.keepsRecords = !config.url().isEmpty() && config.keepUntilStored();
-        this.options = config.url().isEmpty()
-                ? Optional.empty()
-                : Optional.of(new BackupOptions(
-                        config.url(),
-                        store(config.url()),
-                        secret(config),
-                        config.interval(),
-                        config.retention(),
-                        config.bytesPerSecond().bytes()));
+        if (config.url().isEmpty()) {
+            this.options = Optional.empty();
+            return;
+        }
+        var _ = secret(config);
+        this.options = Optional.of(new BackupOptions(
+                config.url(),
+                store(config.url()),
+                () -> secret(config),
+                config.interval(),
+                config.retention(),
+                config.bytesPerSecond().bytes(),
+                keepsRecords,
+                "node " + configuration.node().id() + " on " + hostName() + ", "
+                        + configuration.node().dataDir()));
+    }
+
+    /** Without a lookup in DNS, which may hang. */
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException e) {
+            return "an unknown host";
+        }
     }
 
     private static ObjectStore store(String url) {
@@ -56,45 +83,62 @@ final class NodeBackup implements AutoCloseable {
         }
         try {
             return Optional.of(BackupSecret.of(OperatorFile.secret(config.keyFile())));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | TakhinException e) {
             throw TakhinException.of(ErrorCode.USAGE, "backup.keyFile: " + e.getMessage(), e);
         }
     }
 
-    /** Begins to store what the node leads. */
-    void start(Backend backend, TopicConfigRules rules) {
-        running = options.map(set -> Backup.start(set, backend, rules)).orElse(null);
+    /** Takes part in cuts from now on, and returns the backend that the rest of the node has to use. */
+    Backend guard(Backend backend, TopicConfigRules rules) {
+        var backup = new Backup(backend, rules, options);
+        opened = backup;
+        return backup.guarded();
     }
 
-    /** What the node stores; empty without a backup, or before it has started. */
+    /** Starts the continuous backup, if one is configured. */
+    void start() {
+        Objects.requireNonNull(opened, "guarded before").start();
+        started = true;
+    }
+
+    /** Makes a consistent cut. Must only be called while the backend is open. */
+    CompletableFuture<Outcome<Cut>> cut() {
+        return Objects.requireNonNull(opened, "guarded before").cut();
+    }
+
+    /** The state of the continuous backup; empty without one, or before the backend is open. */
     Optional<BackupMetrics> metrics() {
-        return Optional.ofNullable(running).map(Backup::metrics);
+        return Optional.ofNullable(opened).flatMap(Backup::metrics);
     }
 
-    /** Why nothing was stored for a while; empty without a problem. */
+    /** What the health says about the backup; empty without a problem. */
     Optional<String> problem() {
-        return Optional.ofNullable(running)
+        return Optional.ofNullable(opened)
                 .flatMap(Backup::problem)
-                .map(text -> keepsRecords ? text + "; until then retention deletes no records" : text);
+                .map(text -> text + (keepsRecords ? "; retention deletes no records that are not stored" : "")
+                        + "; see takhin backup status");
     }
 
-    /** The offset before which retention may delete records, see {@link RetentionLimit}. */
+    /** The offset before which retention may delete records, see {@link io.takhin.daemon.port.log.RetentionLimit}. */
     long deletable(PartitionId partition) {
-        var started = running;
+        var backup = opened;
         if (!keepsRecords) {
             return Long.MAX_VALUE;
         }
-        return started == null ? 0 : started.storedEnd(partition);
+        return backup == null ? 0 : backup.storedEnd(partition);
     }
 
-    /** Takes at most some seconds. */
+    /** Stores what is pending, and stops. Takes at most about 15 s. */
     @Override
     public void close() {
-        var started = running;
-        if (started != null) {
-            started.close();
-        } else {
+        var backup = opened;
+        if (backup == null) {
             options.ifPresent(set -> set.store().close());
+            return;
         }
+        if (started) {
+            backup.storeLastRecords();
+        }
+        backup.close();
     }
 }

@@ -1,10 +1,9 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.ErrorCode;
-import io.takhin.common.error.TakhinException;
+import io.takhin.common.backup.BackupInput;
+import io.takhin.common.backup.StoredPartition;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.snapshot.SnapshotHeader;
-import io.takhin.common.snapshot.SnapshotInput;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.BatchHeader;
@@ -16,18 +15,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Fills the logs of a restored cluster, and ends its transactions. Used by one thread. */
 final class RestoredRecords {
 
-    /** Position of the leader epoch in a batch, in bytes. */
-    private static final int LEADER_EPOCH_AT = 12;
-
     /** Clients may use any producer id. Larger ones are ignored, so that enough are left. */
     private static final long PRODUCER_ID_MAX = 1L << 62;
 
-    private final SnapshotInput input;
+    private final BackupInput input;
     private final MetadataImage image;
     private final Replicas replicas;
     private final RestoredLogs logs;
@@ -42,12 +39,13 @@ final class RestoredRecords {
      *
      * @param image the metadata of the new cluster
      */
-    RestoredRecords(SnapshotInput input, MetadataImage image, Replicas replicas, KafkaReplicaStore store) {
+    RestoredRecords(BackupInput input, MetadataImage image, Replicas replicas, KafkaReplicaStore store) {
         this.input = input;
         this.image = image;
         this.replicas = replicas;
         this.logs = new RestoredLogs(store);
-        this.term = input.header().term();
+        this.term = input.point().facts().term();
+        this.nextProducerId = input.point().facts().nextProducerId();
     }
 
     /** The producers of each partition. */
@@ -68,21 +66,24 @@ final class RestoredRecords {
     /**
      * Writes all records that the logs do not have yet, and syncs them.
      *
-     * @param progress called after each frame with the number of bytes of batches read so far
+     * @param observer sees all batches before they are written
+     * @param progress called after each object with the number of bytes of batches read so far
      * @return the size of the batches, in bytes
      */
-    long fill(LongConsumer progress) throws IOException {
+    long fill(Consumer<BackupInput.Batches> observer, LongConsumer progress) throws IOException {
         long bytes = 0;
         for (var read = input.next(); read.isPresent(); read = input.next()) {
             var batches = read.get().batches();
             bytes += batches.remaining();
             progress.accept(bytes);
-            var range = input.header().ranges().get(read.get().partition());
-            transactions.add(range.topic(), range.partition(), batches);
-            append(log(range.topic(), range.partition()), batches);
+            observer.accept(read.get());
+            transactions.add(read.get().topic(), read.get().partition().partition(), batches);
+            append(replicas.log(read.get().partition()), read.get().start(), batches);
         }
-        for (var range : input.ranges()) {
-            finish(range);
+        for (var topic : image.topics()) {
+            for (var id : topic.partitions().toList()) {
+                finish(replicas.log(id), input.point().partition(id));
+            }
         }
         transactions.end(this::appendNew, nowMs);
         nextProducerId = Math.max(nextProducerId, transactions.producerIdBelow(PRODUCER_ID_MAX) + 1);
@@ -90,24 +91,25 @@ final class RestoredRecords {
         return bytes;
     }
 
-    private void finish(SnapshotHeader.Range range) throws IOException {
-        var log = log(range.topic(), range.partition());
-        if (log.endOffset() < range.start()) {
-            log.resetTo(range.start());
+    private void finish(ReplicaLog log, StoredPartition stored) throws IOException {
+        if (log.endOffset() < stored.start()) {
+            log.resetTo(stored.start());
         }
-        if (log.endOffset() < range.end()) {
-            // The last records of the range were removed by compaction.
-            log.skipTo(range.end());
+        if (log.endOffset() < stored.end()) {
+            // Compaction had removed the last records.
+            log.skipTo(stored.end());
+        }
+        log.trimTo(stored.start());
+        if (stored.end() > 0) {
             logs.changed(log.id());
         }
-        log.trimTo(range.start());
     }
 
-    private void append(ReplicaLog log, ByteBuffer batches) throws IOException {
+    private void append(ReplicaLog log, long start, ByteBuffer batches) throws IOException {
         var headers = BatchHeader.readAll(batches);
         for (var header : headers) {
             remember(log.id(), header, batches);
-            int epoch = batches.getInt(header.position() + LEADER_EPOCH_AT);
+            int epoch = batches.getInt(header.position() + BatchFormat.LEADER_EPOCH);
             term = Math.max(term, epoch);
             if (epoch < 0) {
                 // There is no leader here, but a replica's log accepts only batches with a leader epoch.
@@ -119,7 +121,8 @@ final class RestoredRecords {
                 .filter(header -> batches.getLong(header.position()) >= log.endOffset())
                 .findFirst();
         if (missing.isPresent()) {
-            long first = batches.getLong(missing.get().position());
+            // The log starts where the original did, even if compaction had removed its first records.
+            long first = Math.min(start, batches.getLong(missing.get().position()));
             if (log.endOffset() == 0 && first > 0) {
                 log.resetTo(first);
             }
@@ -140,20 +143,11 @@ final class RestoredRecords {
 
     /** Appends a batch that the saved cluster did not have. */
     private void appendNew(String topic, int partition, ByteBuffer batch) throws IOException {
-        var log = log(topic, partition);
+        var log = replicas.log(image.topic(topic).orElseThrow().partition(partition));
         var header = BatchHeader.readAll(batch).getFirst();
         header.stamp(batch, log.endOffset(), (int) term);
         remember(log.id(), header, batch);
         log.appendCommitted(batch);
         logs.changed(log.id());
-    }
-
-    private ReplicaLog log(String topic, int partition) {
-        var known = image.topic(topic)
-                .filter(found -> partition >= 0 && partition < found.partitionCount())
-                .orElseThrow(() -> TakhinException.of(
-                        ErrorCode.BAD_DATA,
-                        "the snapshot has records of " + topic + " " + partition + ", which is not in its header"));
-        return replicas.log(known.partition(partition));
     }
 }

@@ -4,7 +4,6 @@ import io.takhin.common.admin.security.Quota;
 import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
-import io.takhin.common.snapshot.SnapshotHeader;
 import io.takhin.daemon.core.security.ClientQuota;
 import io.takhin.daemon.core.security.ScramKeys;
 import io.takhin.daemon.core.security.SecurityChange;
@@ -22,11 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Protects a restored cluster like the saved one. The new cluster gets its own certificate authority. A snapshot has no
- * users and ACLs, unlike a continuous backup: while permissions are enforced, only users of the node's UNIX socket have
- * any.
- */
+/** Protects a restored cluster like the saved one. The new cluster gets its own certificate authority. */
 final class RestoredSecurity {
 
     /** The node renews its certificate at its first start, for the hosts in its configuration. */
@@ -35,8 +30,7 @@ final class RestoredSecurity {
     private RestoredSecurity() {}
 
     /** Writes the node's certificate to its directory; returns the changes for the metadata. */
-    static List<SecurityChange> install(Path directory, NodeName node, SnapshotHeader.Security saved)
-            throws IOException {
+    static List<SecurityChange> install(Path directory, NodeName node, BackupMetadata saved) throws IOException {
         var changes = new ArrayList<SecurityChange>();
         boolean enforced = saved.authorization() == Authorization.ENFORCE;
         if (saved.nodeTls() || enforced) {

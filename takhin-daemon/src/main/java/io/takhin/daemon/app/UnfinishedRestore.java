@@ -1,25 +1,28 @@
 package io.takhin.daemon.app;
 
+import io.takhin.common.backup.BackupInput;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.RecordJson;
-import io.takhin.common.snapshot.SnapshotHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a directory with an incomplete restore by {@code restore.json}, so that the restore can be continued.
  * {@code node.json} marks a complete one.
  *
- * @param version version of the file, 1
- * @param clusterId the cluster that the snapshot was taken from
- * @param createdAtMs time of the snapshot, in ms since the epoch
+ * @param version version of the file, 2
+ * @param manifest the key of the manifest that is restored
+ * @param timeMs its time, in ms since the epoch
+ * @param skipsDamage whether records may have been left out
  */
-record UnfinishedRestore(int version, String clusterId, long createdAtMs) {
+record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, boolean skipsDamage) {
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final String FILE = "restore.json";
 
     /** Whether a directory has an incomplete restore. */
@@ -28,25 +31,31 @@ record UnfinishedRestore(int version, String clusterId, long createdAtMs) {
     }
 
     /**
-     * Marks an empty directory. If it is already marked, checks that it is for the same snapshot and deletes all files
-     * of the interrupted run except the logs.
+     * Marks an empty directory. If it is already marked, checks that it is for the same restore point and deletes all
+     * files of the interrupted run except the logs. Logs that may lack records are deleted too, because this run would
+     * not notice that.
      *
-     * @throws TakhinException with REFUSED if another snapshot was being restored
+     * @throws TakhinException with REFUSED if another restore point was being restored
      */
-    static void begin(Path directory, SnapshotHeader header) throws IOException {
-        var wanted = new UnfinishedRestore(VERSION, header.clusterId(), header.createdAtMs());
-        if (!isIn(directory)) {
-            DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(wanted));
-            return;
+    static void begin(Path directory, BackupInput input) throws IOException {
+        var key = input.point().key();
+        if (isIn(directory)) {
+            var found = RecordJson.read(
+                    Files.readAllBytes(directory.resolve(FILE)), UnfinishedRestore.class, RecordJson.Unknown.IGNORE);
+            if (!key.key().equals(found.manifest)) {
+                throw TakhinException.of(
+                                ErrorCode.REFUSED, directory + " has an unfinished restore of another restore point")
+                        .withHint("continue it with --to " + Instant.ofEpochMilli(found.timeMs)
+                                + ", or delete the directory");
+            }
+            DurableFiles.deleteTree(directory.resolve("checkpoint"));
+            RaftVolume.clear(directory);
+            if (found.skipsDamage) {
+                DurableFiles.deleteTree(directory.resolve("logs"));
+            }
         }
-        var found = RecordJson.read(
-                Files.readAllBytes(directory.resolve(FILE)), UnfinishedRestore.class, RecordJson.Unknown.IGNORE);
-        if (!found.equals(wanted)) {
-            throw TakhinException.of(ErrorCode.REFUSED, directory + " has an unfinished restore of another snapshot")
-                    .withHint("restore that snapshot, or delete the directory");
-        }
-        DurableFiles.deleteTree(directory.resolve("checkpoint"));
-        RaftVolume.clear(directory);
+        var mark = new UnfinishedRestore(VERSION, key.key(), key.timeMs(), input.skipsDamage());
+        DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(mark));
     }
 
     /** Removes the mark from a complete directory. */

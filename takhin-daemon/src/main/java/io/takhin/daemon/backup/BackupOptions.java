@@ -4,21 +4,26 @@ import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.store.ObjectStore;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * The options of a node's backup.
+ * The options of a continuous backup.
  *
  * @param url the store's URL, which has no credentials
  * @param store the store; the backup closes it
- * @param secret the key of encrypted backups
- * @param interval how often the newest records are stored
- * @param retention how old the oldest state is that can be restored
- * @param bytesPerSecond maximum bandwidth of the uploads, 0 for no limit
+ * @param secret reads the key of encrypted backups anew, because its file may be replaced; may throw
+ * @param interval the time between restore points
+ * @param retention the age of the oldest restore point that is kept
+ * @param bytesPerSecond maximum bandwidth of the uploads of each node, 0 for no limit
+ * @param keepsRecords whether retention waits until a restore point has the records
+ * @param origin describes this node to people who have to tell timelines apart
  */
 public record BackupOptions(
         String url,
         ObjectStore store,
-        Optional<BackupSecret> secret,
+        Supplier<Optional<BackupSecret>> secret,
         Duration interval,
         Duration retention,
-        long bytesPerSecond) {}
+        long bytesPerSecond,
+        boolean keepsRecords,
+        String origin) {}

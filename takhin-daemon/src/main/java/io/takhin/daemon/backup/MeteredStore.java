@@ -1,42 +1,102 @@
 package io.takhin.daemon.backup;
 
-import io.takhin.common.net.BandwidthLimit;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.StoredObject;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Counts the requests to a store, and limits what is sent to it. */
-record MeteredStore(ObjectStore store, BackupMeter meter, BandwidthLimit limit) implements ObjectStore {
+/** Counts the requests to a store, and notices if it stops answering. Thread-safe. */
+final class MeteredStore implements ObjectStore {
 
-    private interface Request<T> {
-        T run() throws IOException;
+    private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final ObjectStore store;
+
+    /** When each request in flight began or last made progress, by its thread. */
+    private final Map<Thread, Long> inFlight = new ConcurrentHashMap<>();
+
+    private long bytes;
+    private long requests;
+    private long errors;
+    private long windowNanos = System.nanoTime();
+    private long windowBytes;
+    private long bytesPerSecond;
+
+    /** When the request that failed last had begun; null after a request has succeeded. */
+    private @Nullable Long failedSinceNanos;
+
+    /**
+     * The totals since the start.
+     *
+     * @param bytesPerSecond in the last complete minute
+     */
+    record Totals(long bytes, long bytesPerSecond, long requests, long errors) {}
+
+    MeteredStore(ObjectStore store) {
+        this.store = store;
     }
 
-    private <T> T metered(long bytes, Request<T> request) throws IOException {
+    private <T> T metered(long size, BackupPeers.Answer<T> request) throws IOException {
+        progress();
+        boolean answered = false;
         try {
-            var result = request.run();
-            meter.done(bytes);
+            var result = request.get();
+            answered = true;
             return result;
-        } catch (IOException e) {
-            meter.failed();
+        } catch (NoSuchFileException e) {
+            answered = true;
             throw e;
+        } finally {
+            ended(answered, size, inFlight.remove(Thread.currentThread()));
         }
+    }
+
+    private void progress() {
+        inFlight.put(Thread.currentThread(), System.nanoTime());
+    }
+
+    private synchronized void ended(boolean answered, long size, @Nullable Long beganNanos) {
+        requests++;
+        errors += answered ? 0 : 1;
+        bytes += answered ? size : 0;
+        failedSinceNanos = answered ? null : beganNanos;
+    }
+
+    synchronized Totals totals() {
+        long elapsedNanos = System.nanoTime() - windowNanos;
+        if (elapsedNanos >= WINDOW_NANOS) {
+            bytesPerSecond = (bytes - windowBytes) / TimeUnit.NANOSECONDS.toSeconds(elapsedNanos);
+            windowBytes = bytes;
+            windowNanos += elapsedNanos;
+        }
+        return new Totals(bytes, bytesPerSecond, requests, errors);
+    }
+
+    /** For how long the oldest request in flight has had no answer. */
+    Duration unanswered() {
+        long nowNanos = System.nanoTime();
+        return Duration.ofNanos(inFlight.values().stream()
+                .mapToLong(began -> nowNanos - began)
+                .max()
+                .orElse(0));
+    }
+
+    /** When the last request began if it has failed, which may have taken minutes; otherwise now. */
+    synchronized long failingSinceNanos() {
+        return failedSinceNanos == null ? System.nanoTime() : failedSinceNanos;
     }
 
     @Override
     public void put(String key, List<ByteBuffer> content) throws IOException {
-        long bytes = content.stream().mapToLong(ByteBuffer::remaining).sum();
-        try {
-            limit.await(bytes);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while storing an object");
-        }
-        metered(bytes, () -> {
+        metered(content.stream().mapToLong(ByteBuffer::remaining).sum(), () -> {
             store.put(key, content);
             return key;
         });
@@ -50,7 +110,10 @@ record MeteredStore(ObjectStore store, BackupMeter meter, BandwidthLimit limit) 
     @Override
     public void list(String prefix, Consumer<StoredObject> each) throws IOException {
         metered(0, () -> {
-            store.list(prefix, each);
+            store.list(prefix, object -> {
+                progress();
+                each.accept(object);
+            });
             return prefix;
         });
     }
@@ -62,10 +125,10 @@ record MeteredStore(ObjectStore store, BackupMeter meter, BandwidthLimit limit) 
 
     @Override
     public void delete(List<String> keys) throws IOException {
-        if (!keys.isEmpty()) {
+        for (var key : keys) {
             metered(0, () -> {
-                store.delete(keys);
-                return keys;
+                store.delete(List.of(key));
+                return key;
             });
         }
     }

@@ -14,12 +14,13 @@ import java.util.function.Function;
 
 /**
  * Requests between the same adapters on two nodes, sent as messages to the peer's replica of the metadata group.
- * Requests of Kafka's protocol start with the number of their API, which is not negative; the others with
- * {@link #ADMIN}.
+ * Requests of Kafka's protocol start with the number of their API, which is not negative; the others with a negative
+ * number for their adapter.
  */
 final class RaftPeerLink implements PeerLink {
 
     private static final short ADMIN = -1;
+    private static final short BACKUP = -2;
 
     private final RaftReplica group;
     private final Peers peers;
@@ -48,7 +49,7 @@ final class RaftPeerLink implements PeerLink {
         var request = adapter == Adapter.KAFKA
                 ? content
                 : ByteBuffer.allocate(Short.BYTES + content.remaining())
-                        .putShort(ADMIN)
+                        .putShort(adapter == Adapter.ADMIN ? ADMIN : BACKUP)
                         .put(content)
                         .flip();
         return group.members().stream()
@@ -64,11 +65,15 @@ final class RaftPeerLink implements PeerLink {
     /** Answers a request of a peer. */
     CompletableFuture<byte[]> answer(ByteBuffer request) {
         var content = request.slice();
-        boolean admin = content.remaining() >= Short.BYTES && content.getShort(0) == ADMIN;
-        var answerer = answerers.get(admin ? Adapter.ADMIN : Adapter.KAFKA);
+        short first = content.remaining() >= Short.BYTES ? content.getShort(0) : 0;
+        var adapter = first == ADMIN ? Adapter.ADMIN : first == BACKUP ? Adapter.BACKUP : Adapter.KAFKA;
+        var answerer = answerers.get(adapter);
         return answerer == null
                 ? CompletableFuture.failedFuture(new IOException("the node is still starting"))
-                : answerer.apply(admin ? content.position(Short.BYTES).slice() : content)
+                : answerer.apply(
+                                adapter != Adapter.KAFKA
+                                        ? content.position(Short.BYTES).slice()
+                                        : content)
                         .thenApply(RaftPeerLink::bytes);
     }
 

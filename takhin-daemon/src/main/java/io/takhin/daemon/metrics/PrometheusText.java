@@ -150,10 +150,11 @@ public final class PrometheusText {
     }
 
     private void backup(BackupMetrics backup, NodeMetrics metrics) {
-        // Without a complete copy, nothing since the start can be restored.
-        long ageMs = backup.untilMs() == 0 ? metrics.uptimeMs() : Math.max(0, metrics.atMs() - backup.untilMs());
-        text.add(Metric.BACKUP_AGE, ageMs / MS_PER_SECOND);
-        text.add(Metric.BACKUP_PENDING, backup.pendingBytes());
+        var progress = backup.restorePoints();
+        // Without a restore point, nothing since the start can be restored.
+        text.add(Metric.BACKUP_AGE, (progress.ageMs() < 0 ? metrics.uptimeMs() : progress.ageMs()) / MS_PER_SECOND);
+        text.add(Metric.BACKUP_REHEARSED, progress.rehearsedMs() / MS_PER_SECOND);
+        text.add(Metric.BACKUP_PENDING, progress.pendingBytes());
         text.add(Metric.BACKUP_BYTES, backup.storedBytes());
         text.add(Metric.BACKUP_REQUESTS, backup.requests());
         text.add(Metric.BACKUP_ERRORS, backup.errors());

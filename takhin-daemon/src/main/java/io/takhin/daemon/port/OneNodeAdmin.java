@@ -147,7 +147,7 @@ public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLev
     @Override
     public SnapshotCreate.Reply snapshot(SnapshotCreate.Request request, Duration timeout) {
         throw TakhinException.of(ErrorCode.REFUSED, "this node runs standalone: it has no Raft log to purge")
-                .withHint("make a backup with: takhin snapshot save FILE");
+                .withHint("make a backup with: takhin backup create DESTINATION");
     }
 
     private static TakhinException refused() {

@@ -17,7 +17,10 @@ public interface PeerLink {
         /** Requests of Kafka's protocol. */
         KAFKA,
         /** Requests of the admin RPC. */
-        ADMIN
+        ADMIN,
+
+        /** Requests for backups. */
+        BACKUP
     }
 
     /** Serves a node that is not a member yet. */

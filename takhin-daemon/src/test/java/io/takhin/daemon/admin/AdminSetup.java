@@ -13,6 +13,8 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.BytePool;
 import io.takhin.daemon.admin.access.AdminSecurity;
 import io.takhin.daemon.admin.http.HttpLimits;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.kafka.net.ClientQuotas;
 import io.takhin.daemon.port.security.AnonymousClients;
 import io.takhin.daemon.port.security.PasswordLogins;
@@ -98,6 +100,8 @@ final class AdminSetup implements AutoCloseable {
                         backend,
                         () -> groups,
                         () -> CompletableFuture.completedFuture(new TransactionList.Reply(List.of())),
+                        () -> CompletableFuture.completedFuture(
+                                Outcome.reject(Rejection.Reason.NOT_READY, "no backups")),
                         new FakeRules(),
                         DecompressedSize::exceeds),
                 new FakeReports(),

@@ -17,6 +17,8 @@ import io.takhin.common.net.BytePool;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.admin.http.HttpLimits;
 import io.takhin.daemon.admin.stream.RecordReadHandler;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.security.ClientQuota;
@@ -77,6 +79,7 @@ class RecordReadHandlerTest {
                     backend,
                     FakeConsumerGroups::new,
                     () -> CompletableFuture.completedFuture(new TransactionList.Reply(List.of())),
+                    () -> CompletableFuture.completedFuture(Outcome.reject(Rejection.Reason.NOT_READY, "no backups")),
                     new FakeRules(),
                     DecompressedSize::exceeds),
             quotas);

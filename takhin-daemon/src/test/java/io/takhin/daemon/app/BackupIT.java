@@ -3,33 +3,34 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.cluster.ClusterInfo;
+import io.takhin.common.admin.metrics.BackupProgress;
+import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.topic.TopicCreate;
-import io.takhin.common.admin.topic.TopicDefinitions;
 import io.takhin.common.admin.topic.TopicDescribe;
-import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
-import io.takhin.common.store.ObjectStore;
+import io.takhin.common.backup.BackupInput;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.store.ObjectStores;
-import io.takhin.daemon.backup.StoredValues;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster stores its records in a directory. */
+/** A cluster stores restore points in a directory. */
 class BackupIT {
 
     private static final int PARTITIONS = 4;
@@ -39,54 +40,52 @@ class BackupIT {
     private Path directory;
 
     @Test
-    void hasEachAcknowledgedRecordAlsoAfterALeaderWasKilled() throws Exception {
-        var url = Files.createDirectory(directory.resolve("backup")).toUri().toString();
-        try (var cluster = new ClusterProcesses(directory.resolve("nodes"), 3);
-                var store = ObjectStores.open(url)) {
-            // Given
-            cluster.set("TAKHIN_BACKUP_URL", url);
-            cluster.set("TAKHIN_BACKUP_INTERVAL", "1s");
+    void hasEachAcknowledgedRecordAfterALeaderWasKilledAndBeforeDeletions() throws Exception {
+        var store = Files.createDirectory(directory.resolve("backup"));
+        try (var cluster = new ClusterProcesses(directory.resolve("nodes"), 3)) {
+            // Given: no restore point comes about by itself after the first of each leader
+            cluster.set("TAKHIN_BACKUP_URL", store.toUri().toString());
+            cluster.set("TAKHIN_BACKUP_INTERVAL", "1h");
             cluster.startVoters(1, 2, 3);
-            cluster.call(
-                    1,
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("orders", PARTITIONS, 3, Map.of(), false, false, false));
-            var id = cluster.call(1, AdminMethods.TOPIC_DEFINITIONS, new TopicDefinitions.Request(List.of("orders")))
-                    .topics()
-                    .getFirst()
-                    .id();
-            var clusterId = cluster.call(1, AdminMethods.CLUSTER_INFO, new ClusterInfo.Request())
-                    .clusterId();
-
-            // When
-            var acknowledged = ConcurrentHashMap.<String>newKeySet();
-            try (var producer = new KafkaProducer<>(
-                    Map.of("bootstrap.servers", cluster.kafka(1) + "," + cluster.kafka(2) + "," + cluster.kafka(3)),
-                    new StringSerializer(),
-                    new StringSerializer())) {
-                for (int i = 0; i < RECORDS; i++) {
-                    var value = "value " + i;
-                    var _ = producer.send(new ProducerRecord<>("orders", i % PARTITIONS, null, value), (_, e) -> {
-                        if (e == null) {
-                            acknowledged.add(value);
-                        }
-                    });
-                    if (i == RECORDS / 2) {
-                        producer.flush();
-                        cluster.kill(cluster.leader("data-0"));
-                    }
-                }
+            for (var topic : List.of("orders", "trimmed", "deleted")) {
+                cluster.call(
+                        1,
+                        AdminMethods.TOPIC_CREATE,
+                        new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false, false));
             }
+            var bootstrap = Map.<String, Object>of(
+                    "bootstrap.servers", cluster.kafka(1) + "," + cluster.kafka(2) + "," + cluster.kafka(3));
+            var alive = new ArrayList<>(List.of(1, 2, 3));
+            try (var producer = new KafkaProducer<>(bootstrap, new StringSerializer(), new StringSerializer());
+                    var admin = Admin.create(bootstrap)) {
+                write(producer, "orders", RECORDS / 2);
+                int leader = cluster.leader("metadata");
+                cluster.kill(leader);
+                alive.removeIf(node -> node == leader);
+                write(producer, "orders", RECORDS / 2);
+                cluster.await(
+                        "a new writer",
+                        () -> progress(cluster, alive.getFirst()).node() != leader
+                                && progress(cluster, alive.getFirst()).ageMs() >= 0);
+
+                // When
+                write(producer, "trimmed", 100);
+                admin.deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(-1)))
+                        .all()
+                        .get();
+                write(producer, "deleted", 100);
+                admin.deleteTopics(List.of("deleted")).all().get();
+                write(producer, "orders", 100);
+            }
+            cluster.terminate(alive.getFirst());
 
             // Then
-            assertEquals(RECORDS, acknowledged.size());
-            cluster.await("all records in the backup", () -> {
-                var stored = new HashSet<String>();
-                for (int partition = 0; partition < PARTITIONS; partition++) {
-                    stored.addAll(stored(store, clusterId, new PartitionId(TopicId.parse(id), partition)));
-                }
-                return stored.containsAll(acknowledged);
-            });
+            assertEquals(100, records(store, "before trimming topic trimmed", "trimmed"));
+            assertEquals(100, records(store, "before deleting topic deleted", "deleted"));
+            assertEquals(RECORDS + 100, records(store, "before stopping node " + alive.getFirst(), "orders"));
+            assertEquals(
+                    List.of(),
+                    point(store, "before stopping node " + alive.getFirst()).gaps());
         }
     }
 
@@ -114,18 +113,50 @@ class BackupIT {
             }
 
             // When: retention runs several times
-            cluster.await(
-                    "health that says why",
-                    () -> cluster.health(1).reasons().stream()
-                            .anyMatch(reason -> reason.code().equals("backup-failing")
-                                    && reason.message().contains("is not a directory")));
+            awaitProblem(cluster, "is not a directory");
 
             // Then
             assertEquals(0, startOffset(cluster));
+            assertEquals(-1, progress(cluster, 1).ageMs());
             Files.createDirectory(store);
             cluster.await("deletion after the records were stored", () -> startOffset(cluster) > 0);
             cluster.await("health", () -> cluster.health(1).healthy());
+            assertEquals(30, records(store, "", "orders"));
+
+            // When: the store hangs, as a network file system can
+            var marker = store.resolve(point(store, "").key().copy().control()
+                    + progress(cluster, 1).writer());
+            var pipe = directory.resolve("pipe");
+            assertEquals(
+                    0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+            Files.move(pipe, marker, StandardCopyOption.ATOMIC_MOVE);
+
+            // Then
+            awaitProblem(cluster, "has not answered for");
         }
+    }
+
+    private static void awaitProblem(ClusterProcesses cluster, String text) throws Exception {
+        cluster.await(
+                "health that says: " + text,
+                () -> cluster.health(1).reasons().stream()
+                        .anyMatch(reason -> reason.code().equals("backup-failing")
+                                && reason.message().contains(text)));
+    }
+
+    private static void write(KafkaProducer<String, String> producer, String topic, int records) throws Exception {
+        var sent = IntStream.range(0, records)
+                .mapToObj(n -> producer.send(new ProducerRecord<>(topic, n % PARTITIONS, null, "value " + n)))
+                .toList();
+        for (var record : sent) {
+            record.get();
+        }
+    }
+
+    private static BackupProgress progress(ClusterProcesses cluster, int node) {
+        return cluster.call(node, AdminMethods.METRICS, new NodeMetrics.Request(1))
+                .backup()
+                .progress();
     }
 
     private static long startOffset(ClusterProcesses cluster) {
@@ -135,15 +166,36 @@ class BackupIT {
                 .startOffset();
     }
 
-    private static Set<String> stored(ObjectStore store, String cluster, PartitionId partition) {
-        try {
-            return Set.copyOf(StoredValues.at(Long.MAX_VALUE, store, cluster, partition, Optional.empty())
-                    .values());
-        } catch (NoSuchFileException e) {
-            // Small objects were joined meanwhile.
-            return Set.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static BackupReader reader(Path directory) throws IOException {
+        var store = ObjectStores.open(directory);
+        return new BackupReader(
+                store, Catalog.read(store, Catalog.clusters(store).getFirst()), List.of(), Runnable::run);
+    }
+
+    /** The first restore point that was made for a reason. */
+    private static RestorePoint point(Path directory, String reason) throws IOException {
+        var reader = reader(directory);
+        var found = new ArrayList<RestorePoint>();
+        reader.forEach(reader.catalog().manifests(), found::add);
+        return found.stream()
+                .filter(point ->
+                        point.key().complete() && point.facts().reason().equals(reason))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no restore point " + reason));
+    }
+
+    private static int records(Path directory, String reason, String topic) throws IOException {
+        var point = point(directory, reason);
+        int records = 0;
+        try (var input = new BackupInput(
+                reader(directory), point, List.of(point.metadata().topic(topic).orElseThrow()), false)) {
+            for (var read = input.next(); read.isPresent(); read = input.next()) {
+                for (var batch :
+                        MemoryRecords.readableRecords(read.get().batches()).batches()) {
+                    records += batch.countOrNull();
+                }
+            }
         }
+        return records;
     }
 }

@@ -44,8 +44,8 @@ class DirectoryOwnerTest {
                         Optional.empty(), flags, Map.of(), Optional.empty(), DirectoryInit.Topics.CONVERT, true),
                 "recover force",
                 () -> DirectoryRecovery.force(directory, true),
-                "snapshot restore",
-                () -> DirectoryRestore.requireEmpty(directory, "snapshot restore"));
+                "backup restore",
+                () -> DirectoryRestore.requireEmpty(directory));
 
         commands.forEach((name, command) -> {
             // When

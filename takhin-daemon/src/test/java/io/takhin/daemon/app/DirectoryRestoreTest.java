@@ -7,16 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.common.admin.cluster.NodeConfig;
-import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.backup.BackupInput;
+import io.takhin.common.backup.BackupMetadata;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.FullCopy;
+import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.ObjectRef;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.StoredPartition;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.common.security.Authorization;
-import io.takhin.common.snapshot.SnapshotHeader;
-import io.takhin.common.snapshot.SnapshotReader;
-import io.takhin.common.snapshot.SnapshotWriter;
+import io.takhin.common.store.ObjectStores;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
@@ -27,8 +36,6 @@ import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.testing.SmallDisks;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -37,12 +44,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,19 +59,23 @@ class DirectoryRestoreTest {
 
     private static final DirectoryRestore.Node NODE = new DirectoryRestore.Node(4, "127.0.0.1:7000", 2, "");
 
+    private static final String WRITER = "00000001-0000000a";
     private static final String TOPIC_ID = "AAAAAAAAAAEAAAAAAAAAAg";
 
     @TempDir
     private Path directory;
 
+    @TempDir
+    private Path backup;
+
     @Test
     void fillsAnEmptyDirectoryOnce() throws IOException {
         // Given
-        var snapshot = snapshot();
+        var stored = stored();
 
         // When
-        var restored = restore(reader(snapshot));
-        var again = assertThrows(TakhinException.class, () -> restore(reader(snapshot)));
+        var restored = restore(stored.get());
+        var again = assertThrows(TakhinException.class, () -> restore(stored.get()));
 
         // Then
         assertTrue(restored.bytes() > 0);
@@ -86,10 +97,9 @@ class DirectoryRestoreTest {
 
             // When
             var full = assertThrows(
-                    TakhinException.class,
-                    () -> DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {}));
+                    TakhinException.class, () -> DirectoryRestore.restore(target, NODE, stored().get(), _ -> {}));
             disks.empty();
-            var restored = DirectoryRestore.restore(target, NODE, reader(snapshot()), Optional.empty(), _ -> {});
+            var restored = DirectoryRestore.restore(target, NODE, stored().get(), _ -> {});
 
             // Then
             assertEquals("the disk of " + target + " is full", full.error().message());
@@ -100,10 +110,10 @@ class DirectoryRestoreTest {
     @Test
     void closesTheNodeOfARestoredClusterBeforeItStarts() throws IOException {
         // Given
-        var closed = new SnapshotHeader.Security(Authorization.ENFORCE, true);
+        var closed = whole(Authorization.ENFORCE, 7, 2, Records.batch("a", "b"));
 
         // When
-        var restored = restore(reader(whole(closed, 7, 2, Records.batch("a", "b"))));
+        var restored = restore(closed.get());
 
         // Then
         var certificates = NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
@@ -114,13 +124,15 @@ class DirectoryRestoreTest {
     }
 
     @Test
-    void leavesTheDirectoryEmptyWhenTheSnapshotIsTornOff() throws IOException {
+    void leavesTheDirectoryEmptyWhenAnObjectIsTruncated() throws IOException {
         // Given
-        var whole = snapshot();
-        var torn = Arrays.copyOf(whole, whole.length - 3);
+        var torn = stored();
+        try (var files = Files.walk(backup)) {
+            Files.write(files.filter(Files::isRegularFile).findFirst().orElseThrow(), new byte[30]);
+        }
 
         // When
-        var refused = assertThrows(TakhinException.class, () -> restore(reader(torn)));
+        var refused = assertThrows(TakhinException.class, () -> restore(torn.get()));
 
         // Then
         assertEquals(ErrorCode.BAD_DATA, refused.error().code());
@@ -140,7 +152,7 @@ class DirectoryRestoreTest {
         later.putLong(later.position(), 9);
 
         // When
-        var restored = restore(reader(snapshot(first, later)));
+        var restored = restore(stored(first, later).get());
 
         // Then
         var ids = new RaftGroupIds(restored.clusterId(), NODE.dataGroups());
@@ -169,17 +181,19 @@ class DirectoryRestoreTest {
     @Test
     void continuesAfterItsProcessEnded() throws IOException {
         // Given
-        restore(reader(whole(7, 2, Records.batch("a", "b"))));
+        restore(whole(7, 2, Records.batch("a", "b")).get());
         Files.delete(directory.resolve("node.json"));
-        Files.writeString(directory.resolve("restore.json"), "{\"version\":1,\"clusterId\":\"c\",\"createdAtMs\":7}");
+        Files.write(
+                directory.resolve("restore.json"),
+                RecordJson.toBytes(new UnfinishedRestore(2, key(7).key(), 7, false)));
         var later = Records.batch("c");
         later.putLong(later.position(), 10);
         var whole = whole(7, 11, Records.batch("a", "b"), later);
         var other = whole(8, 11, later);
 
         // When
-        var refused = assertThrows(TakhinException.class, () -> restore(reader(other)));
-        var restored = restore(reader(whole));
+        var refused = assertThrows(TakhinException.class, () -> restore(other.get()));
+        var restored = restore(whole.get());
 
         // Then
         assertEquals(ErrorCode.REFUSED, refused.error().code());
@@ -202,14 +216,40 @@ class DirectoryRestoreTest {
         largest.putLong(largest.position(), 1);
 
         // When
-        var restored = restore(reader(snapshot(large, largest)));
+        var restored = restore(stored(large, largest).get());
 
         // Then
         assertTrue(restored.bytes() > 0);
     }
 
-    private DirectoryRestore.Restored restore(SnapshotReader snapshot) throws IOException {
-        return DirectoryRestore.restore(directory, NODE, snapshot, Optional.empty(), _ -> {});
+    @Test
+    void aRehearsalNoticesRecordsThatAreNotThoseOfTheBackup() throws IOException {
+        // Given
+        var input = whole(7, 2, Records.batch("a", "b")).get();
+        var rehearsal = new RestoreRehearsal(input.point());
+        DirectoryRestore.restore(directory, NODE, input, rehearsal::expect, _ -> {});
+        rehearsal.compare(directory);
+
+        // When
+        rehearsal.expect(whole(7, 2, Records.batch("c", "d")).get().next().orElseThrow());
+
+        // Then
+        var refused = assertThrows(TakhinException.class, () -> rehearsal.compare(directory));
+        assertTrue(refused.getMessage().endsWith("the records of orders-0 differ"), refused.getMessage());
+    }
+
+    @Test
+    void keepsTheStartOfAPartitionWhoseFirstRecordsWereCompacted() throws IOException {
+        // Given
+        var later = Records.batch("c");
+        later.putLong(later.position(), 5);
+
+        // Then: the rehearsal compares the first offsets
+        RestoreRehearsal.run(directory, stored(later).get(), _ -> {});
+    }
+
+    private DirectoryRestore.Restored restore(BackupInput input) throws IOException {
+        return DirectoryRestore.restore(directory, NODE, input, _ -> {});
     }
 
     private DataGroupImage image(String group) {
@@ -222,39 +262,48 @@ class DirectoryRestoreTest {
         }
     }
 
-    private static SnapshotReader reader(byte[] snapshot) throws IOException {
-        return new SnapshotReader(new ByteArrayInputStream(snapshot));
+    private Supplier<BackupInput> stored() throws IOException {
+        return stored(Records.batch("a", "b"));
     }
 
-    private static byte[] snapshot() throws IOException {
-        return snapshot(Records.batch("a", "b"));
-    }
-
-    private static byte[] snapshot(ByteBuffer... batches) throws IOException {
+    private Supplier<BackupInput> stored(ByteBuffer... batches) throws IOException {
         return whole(7, 10, batches);
     }
 
-    private static byte[] whole(long createdAtMs, long end, ByteBuffer... batches) throws IOException {
-        return whole(null, createdAtMs, end, batches);
+    private Supplier<BackupInput> whole(long timeMs, long end, ByteBuffer... batches) throws IOException {
+        return whole(Authorization.OFF, timeMs, end, batches);
     }
 
-    private static byte[] whole(
-            SnapshotHeader.@Nullable Security security, long createdAtMs, long end, ByteBuffer... batches)
+    private static ManifestKey key(long timeMs) {
+        return new ManifestKey(new FullCopy("c", WRITER, FullCopy.PLAIN), WRITER, 1, 1, timeMs, true);
+    }
+
+    /** Stores an object for each batch. */
+    private Supplier<BackupInput> whole(Authorization authorization, long timeMs, long end, ByteBuffer... batches)
             throws IOException {
-        var out = new ByteArrayOutputStream();
-        var header = new SnapshotHeader(
-                "c",
-                createdAtMs,
-                3,
-                List.of(new NodeConfig("", "max.connections", "77")),
-                List.of(new TopicDefinition("orders", TOPIC_ID, 1, 3, 5, Map.of(), List.of(List.of(3, 1, 2)))),
-                List.of(new SnapshotHeader.Range("orders", 0, 0, end)),
-                security);
-        var writer = new SnapshotWriter(out, header);
+        var store = new BackupStore(ObjectStores.open(backup), key(timeMs).copy(), Optional.empty());
+        var id = new PartitionId(TopicId.parse(TOPIC_ID), 0);
+        var objects = new ArrayList<ObjectRef>();
         for (var batch : batches) {
-            writer.write(0, new Frame.Batches(0, 0, batch));
+            objects.add(store.putRecords(id, WRITER, 1, batch.getLong(0), BatchFormat.endOffsetAt(batch, 0), 0, batch));
         }
-        writer.end();
-        return out.toByteArray();
+        var metadata = new BackupMetadata(
+                List.of(new TopicDefinition("orders", TOPIC_ID, 1, 3, 5, Map.of(), List.of(List.of(3, 1, 2)))),
+                List.of(new NodeConfig("", "max.connections", "77")),
+                Map.of(),
+                authorization,
+                authorization == Authorization.ENFORCE,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of());
+        var point = new RestorePoint(
+                key(timeMs),
+                new RestorePoint.Facts(timeMs, 3, 0, "", List.of()),
+                metadata,
+                Map.of(id, new StoredPartition(0, end, null, objects)),
+                List.of());
+        var reader = new BackupReader(store.store(), Catalog.read(store.store(), "c"), List.of(), Runnable::run);
+        return () -> new BackupInput(reader, point, metadata.topics(), false);
     }
 }

@@ -100,7 +100,8 @@ final class Panels {
                         "{{instance}}",
                         of(Metric.DISK_FREE) + " - " + of(Metric.DISK_RESERVE)),
                 new Panel(Subject.DISK, "Size of the partition logs", "bytes", "{{instance}}", of(Metric.LOG_BYTES)),
-                new Panel(Subject.BACKUP, "Age of the newest backup", "s", "{{instance}}", of(Metric.BACKUP_AGE)),
+                new Panel(
+                        Subject.BACKUP, "Age of the newest restore point", "s", "{{instance}}", of(Metric.BACKUP_AGE)),
                 new Panel(Subject.BACKUP, "Bytes stored", "Bps", "{{instance}}", rate(Metric.BACKUP_BYTES)),
                 new Panel(Subject.PROCESS, "Processors used", "short", "{{instance}}", rate(Metric.CPU)),
                 new Panel(Subject.PROCESS, "Heap in use", "bytes", "{{instance}}", of(Metric.HEAP_USED)),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.common.admin.metrics.BackupMetrics;
+import io.takhin.common.admin.metrics.BackupProgress;
 import io.takhin.common.admin.metrics.ConsumerLag;
 import io.takhin.common.admin.metrics.Latency;
 import io.takhin.common.admin.metrics.NodeMetrics;
@@ -64,7 +65,18 @@ class PrometheusTextTest {
                     new OfflineReplicas("disk-full", 2, List.of(new OfflineReplicas.Partition("orders", 3)))),
             List.of(new NodeMetrics.Certificate("node", 1_777_636_800_000L)),
             2,
-            new BackupMetrics("file:///backup", true, 1_769_860_755_000L, 4096, 900_000, 1500, 42, 3, null),
+            new BackupMetrics(
+                    "file:///backup",
+                    true,
+                    1_769_860_755_000L,
+                    4096,
+                    900_000,
+                    1500,
+                    42,
+                    3,
+                    null,
+                    new BackupProgress(
+                            1, "", "plain", 1_769_860_755_000L, 45_000, 4096, 0, 1_769_800_000_000L, 0, List.of())),
             List.of(new NodeMetrics.Check("write", true)));
 
     @Test

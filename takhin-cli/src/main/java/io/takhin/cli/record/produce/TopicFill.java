@@ -7,7 +7,7 @@ import io.takhin.cli.record.batch.Codec;
 import io.takhin.cli.record.data.BadRecordException;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.common.admin.client.AdminClient;
-import io.takhin.common.admin.stream.Frame;
+import io.takhin.common.backup.BackupInput;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -22,12 +22,12 @@ public final class TopicFill {
 
     private TopicFill() {}
 
-    /** Batches of records; the index of their partition is its number. */
+    /** Batches of records from a backup. */
     @FunctionalInterface
     public interface Source {
 
         /** The next batches, valid until the next call; empty after the last ones. Called by one thread. */
-        Optional<Frame.Batches> next() throws IOException;
+        Optional<BackupInput.Batches> next() throws IOException;
     }
 
     /**
@@ -69,8 +69,11 @@ public final class TopicFill {
                 try {
                     record.clear();
                     while (reader.next(record)) {
-                        record.partition(read.get().partition());
-                        destination.accept(record, 0);
+                        // The partition may have been trimmed to an offset inside a batch.
+                        if (record.offset() >= read.get().start()) {
+                            record.partition(read.get().partition().partition());
+                            destination.accept(record, 0);
+                        }
                     }
                 } finally {
                     destination.unlock();

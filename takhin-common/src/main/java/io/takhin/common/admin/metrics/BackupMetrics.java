@@ -3,24 +3,38 @@ package io.takhin.common.admin.metrics;
 import io.takhin.common.json.Doc;
 import org.jspecify.annotations.Nullable;
 
-@Doc("What a node stores in the cluster's continuous backup: the partitions that it leads.")
+@Doc("A node's part in the cluster's continuous backup.")
 public record BackupMetrics(
         @Doc("Where it is stored.") String url,
+        @Doc("Whether the node has a key to encrypt it.") boolean encrypted,
 
-        @Doc("Whether it is encrypted with a key of the operator.")
-        boolean encrypted,
-
-        @Doc("All records that were committed before this time are stored, in ms since the epoch; 0 before the first"
-                + " copy is complete.")
+        @Doc("The time of the newest restore point, in ms since the epoch; 0 if there is none.")
         long untilMs,
 
-        @Doc("Size of the records that are not stored yet, in bytes.")
+        @Doc("The estimated size of the records that the next restore point still waits for, in bytes.")
         long pendingBytes,
 
-        @Doc("Bytes stored since the start.") long storedBytes,
+        @Doc("Bytes that this node has stored since its start.")
+        long storedBytes,
+
         @Doc("Bytes stored per second in the last minute.") long bytesPerSecond,
         @Doc("Requests to the store since the start.") long requests,
         @Doc("Those that failed.") long errors,
 
-        @Doc("Why records can't be stored now; absent without a problem.") @Nullable
-        String problem) {}
+        @Doc("Why the backup does not work on this node; absent without a problem.") @Nullable
+        String problem,
+
+        @Doc("The restore points, as the metadata leader last reported them; absent on an earlier release.") @Nullable
+        BackupProgress progress) {
+
+    /** The restore points; none on a node of an earlier release, whose format can't be restored. */
+    public BackupProgress restorePoints() {
+        return progress == null ? BackupProgress.NONE : progress;
+    }
+
+    /** The same with other restore points. */
+    public BackupMetrics with(BackupProgress other) {
+        return new BackupMetrics(
+                url, encrypted, untilMs, pendingBytes, storedBytes, bytesPerSecond, requests, errors, problem, other);
+    }
+}

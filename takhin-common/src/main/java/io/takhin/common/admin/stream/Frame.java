@@ -52,7 +52,7 @@ public sealed interface Frame {
      */
     record Batches(long ticket, int partition, ByteBuffer batches) implements Frame {}
 
-    /** Size of the batches in most frames of a consume stream and of a snapshot, at most, in bytes. */
+    /** Size of the batches in most frames of a consume stream, at most, in bytes. */
     int USUAL_BATCHES_BYTES = 1 << 20;
 
     /** Memory that is allocated for a frame before its data has arrived, at most, in bytes. */

@@ -5,6 +5,7 @@ import io.takhin.common.admin.group.ConsumerGroupDescription;
 import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.group.ConsumerGroupLagHistory;
 import io.takhin.common.admin.member.ClusterVerify;
+import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.metrics.OfflineReplicas;
 import io.takhin.common.admin.transaction.TransactionList;
@@ -140,8 +141,15 @@ public record VisibleParts(ClusterState backend) {
                         .toList(),
                 metrics.certificates(),
                 metrics.repairedReplicas(),
-                metrics.backup(),
+                metrics.backup() == null ? null : of(permits, metrics.backup()),
                 metrics.checks());
+    }
+
+    private static BackupMetrics of(Permits permits, BackupMetrics backup) {
+        var progress = backup.restorePoints();
+        return backup.with(progress.with(progress.gaps().stream()
+                .filter(gap -> permits.shows(gap.topic()))
+                .toList()));
     }
 
     private String message(Permits permits, String text) {

@@ -64,6 +64,15 @@ public final class InitialSnapshots {
         write(directory, ids.name(ids.metadata()), new Snapshot(at, RecordJson.toBytes(content)));
     }
 
+    /** Reads the metadata that {@link #write} has written. */
+    public static MetadataImage metadata(Path directory) throws IOException {
+        var snapshots = new SnapshotDirectory(directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA));
+        return MetadataGroup.imageOf(snapshots
+                .newest()
+                .orElseThrow(() -> new IOException(directory + " has no metadata"))
+                .body());
+    }
+
     private static void write(Path directory, String name, Snapshot snapshot) throws IOException {
         new SnapshotDirectory(directory.resolve("checkpoint").resolve(name)).write(snapshot);
     }

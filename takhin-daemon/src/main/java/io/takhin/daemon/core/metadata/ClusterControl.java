@@ -41,6 +41,9 @@ public record ClusterControl(
     /** The config that limits what a node copies from others, in bytes per second (KIP-73). */
     public static final String COPY_THROTTLE = "follower.replication.throttled.rate";
 
+    /** The key for the ids of the recent writers of the continuous backup, which are kept like the names of configs. */
+    public static final String BACKUP_WRITERS = "backup:";
+
     private static final String GROUP = "group:";
 
     /** Copies the collections. */
@@ -100,6 +103,7 @@ public record ClusterControl(
     /** All configs as admin clients and backups see them. */
     public List<NodeConfig> nodeConfigs() {
         return configs.entrySet().stream()
+                .filter(node -> !node.getKey().equals(BACKUP_WRITERS))
                 .flatMap(node -> node.getValue().entrySet().stream()
                         .map(config -> new NodeConfig(node.getKey(), config.getKey(), config.getValue())))
                 .toList();

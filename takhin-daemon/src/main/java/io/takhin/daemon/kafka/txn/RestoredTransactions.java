@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
@@ -15,14 +17,15 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 
 /**
- * Ends the transactions that are open in a restored cluster. Its partitions end at slightly different times, so a
- * transaction can be open in one and committed in another. It is committed in all of them if it was decided to be, and
- * aborted otherwise. Used by one thread.
+ * Ends the transactions that are open at a restore point. Used by one thread.
+ *
+ * <p>The cut of a restore point has all records of every transaction that its transaction state shows as decided, and
+ * no marker of any other. So a transaction that is open in a partition is committed if the state of its producer is
+ * PREPARE_COMMIT, exactly as its coordinator would have done, and aborted otherwise.
  *
  * <p>All producers get a new epoch: one that still runs could otherwise continue a transaction whose beginning was
  * aborted or is not restored.
@@ -31,12 +34,14 @@ public final class RestoredTransactions {
 
     private static final int STATES_IN_BATCH = 500;
 
-    /** How many newest transactions of a producer are remembered, in case that a partition ends much earlier. */
-    private static final int MARKERS_MAX = 8;
-
     private final TransactionCoordinatorRecordSerde serde = new TransactionCoordinatorRecordSerde();
-    private final Map<TopicPartition, Map<Long, Written>> written = new HashMap<>();
-    private final Map<Long, Producer> producers = new HashMap<>();
+
+    /** The epoch of each open transaction. */
+    private final Map<Open, Short> open = new LinkedHashMap<>();
+
+    /** The highest epoch in the batches of each producer. */
+    private final Map<Long, Short> epochs = new HashMap<>();
+
     private final Map<String, State> states = new HashMap<>();
 
     /** Appends a batch to a partition. */
@@ -47,22 +52,9 @@ public final class RestoredTransactions {
         void append(String topic, int partition, ByteBuffer batch) throws IOException;
     }
 
-    /** What a producer last wrote to a partition: records of an open transaction, or a marker. */
-    private record Written(int epoch, boolean open, long markerMs) {}
+    private record Open(TopicPartition partition, long producerId) {}
 
-    private record Marker(boolean commit, long timeMs) {}
-
-    private static final class Producer {
-
-        /** By epoch. Newer clients have one for each transaction. */
-        private final TreeMap<Integer, Marker> markers = new TreeMap<>();
-
-        private int epoch;
-
-        /** The state with the partitions of the newest transaction, if it is known. */
-        private List<Txn> newest = List.of();
-    }
-
+    /** The state of a transactional id, and the partition of the transaction state that has it. */
     private record State(int partition, Txn txn) {}
 
     /** Reads the next batches of a partition, from position to limit. */
@@ -74,54 +66,34 @@ public final class RestoredTransactions {
             if (ofCoordinator) {
                 addStates(partition, batches.slice(at, size));
             } else if ((attributes & BatchFormat.TRANSACTIONAL) != 0) {
-                add(new TopicPartition(topic, partition), batches.slice(at, size), attributes);
+                var transaction =
+                        new Open(new TopicPartition(topic, partition), batches.getLong(at + BatchFormat.PRODUCER_ID));
+                short epoch = batches.getShort(at + BatchFormat.PRODUCER_EPOCH);
+                epochs.merge(transaction.producerId, epoch, RestoredTransactions::max);
+                if ((attributes & BatchFormat.CONTROL) == 0) {
+                    open.put(transaction, epoch);
+                } else {
+                    open.remove(transaction);
+                }
             }
             at += size;
         }
     }
 
-    private void add(TopicPartition partition, ByteBuffer batch, short attributes) {
-        long id = batch.getLong(BatchFormat.PRODUCER_ID);
-        int epoch = batch.getShort(BatchFormat.PRODUCER_EPOCH);
-        var producer = producers.computeIfAbsent(id, _ -> new Producer());
-        producer.epoch = Math.max(producer.epoch, epoch);
-        var byId = written.computeIfAbsent(partition, _ -> new HashMap<>());
-        if ((attributes & BatchFormat.CONTROL) == 0) {
-            var before = byId.get(id);
-            byId.put(id, new Written(epoch, true, before == null ? -1 : before.markerMs()));
-            return;
-        }
-        long timeMs = batch.getLong(BatchFormat.MAX_TIMESTAMP);
-        for (var record : MemoryRecords.readableRecords(batch).records()) {
-            var type = ControlRecordType.parse(record.key());
-            producer.markers.merge(
-                    epoch,
-                    new Marker(type == ControlRecordType.COMMIT, timeMs),
-                    (known, other) -> known.timeMs() > other.timeMs() ? known : other);
-        }
-        if (producer.markers.size() > MARKERS_MAX) {
-            producer.markers.pollFirstEntry();
-        }
-        byId.put(id, new Written(epoch, false, timeMs));
+    private static short max(short one, short other) {
+        return one > other ? one : other;
     }
 
     private void addStates(int partition, ByteBuffer batch) {
         for (var record : MemoryRecords.readableRecords(batch).records()) {
             try {
                 var read = serde.deserialize(record.key(), record.value());
-                var txn = TxnRecords.txn(read);
-                if (txn.isEmpty()) {
-                    states.remove(TxnRecords.id(read));
-                    continue;
-                }
-                states.put(txn.get().id(), new State(partition, txn.get()));
-                var producer = producers.computeIfAbsent(txn.get().producer().id(), _ -> new Producer());
-                producer.epoch = Math.max(producer.epoch, txn.get().producer().epoch());
-                if (!txn.get().partitions().isEmpty()) {
-                    producer.newest = List.of(txn.get());
-                }
-            } catch (Deserializer.UnknownRecordTypeException e) {
-                // The coordinator skips it as well.
+                TxnRecords.txn(read)
+                        .ifPresentOrElse(
+                                txn -> states.put(txn.id(), new State(partition, txn)),
+                                () -> states.remove(TxnRecords.id(read)));
+            } catch (RuntimeException e) {
+                // The coordinator skips a record that it can't read as well, and the health reports it.
             }
         }
     }
@@ -139,44 +111,20 @@ public final class RestoredTransactions {
 
     /** Ends all open transactions. Called once, after all batches were added. */
     public void end(Log log, long nowMs) throws IOException {
-        for (var partition : written.entrySet()) {
-            for (var producer : partition.getValue().entrySet()) {
-                var last = producer.getValue();
-                if (last.open()) {
-                    long id = producer.getKey();
-                    var type = isCommitted(partition.getKey(), id, last)
-                            ? ControlRecordType.COMMIT
-                            : ControlRecordType.ABORT;
-                    var marker = MemoryRecords.withEndTransactionMarker(
-                            nowMs, id, (short) last.epoch(), new EndTransactionMarker(type, 0));
-                    log.append(partition.getKey().topic(), partition.getKey().partition(), marker.buffer());
-                }
-            }
+        var committed = states.values().stream()
+                .map(State::txn)
+                .filter(txn -> txn.state() == TransactionState.PREPARE_COMMIT)
+                .flatMap(txn -> txn.partitions().stream()
+                        .map(partition -> new Open(partition, txn.producer().id())))
+                .collect(Collectors.toSet());
+        for (var transaction : open.entrySet()) {
+            var partition = transaction.getKey().partition;
+            var type = committed.contains(transaction.getKey()) ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
+            var marker = MemoryRecords.withEndTransactionMarker(
+                    nowMs, transaction.getKey().producerId, transaction.getValue(), new EndTransactionMarker(type, 0));
+            log.append(partition.topic(), partition.partition(), marker.buffer());
         }
         fence(log, nowMs);
-    }
-
-    private boolean isCommitted(TopicPartition partition, long id, Written last) {
-        var producer = producers.getOrDefault(id, new Producer());
-        // Since KIP-890 the end of a transaction has the next epoch.
-        var marker = producer.markers.get(last.epoch() + 1);
-        if (marker != null) {
-            return marker.commit();
-        }
-        if (producer.newest.isEmpty()) {
-            return false;
-        }
-        var txn = producer.newest.getFirst();
-        boolean decided = txn.state() == TransactionState.PREPARE_COMMIT;
-        if (txn.version().supportsEpochBump()) {
-            return decided && txn.producer().epoch() == last.epoch() + 1;
-        }
-        // Older clients use one epoch for many transactions: the marker of the one before is older than this state.
-        var same = producer.markers.get(last.epoch());
-        return txn.producer().epoch() == last.epoch()
-                && txn.partitions().contains(partition)
-                && last.markerMs() < txn.updatedMs()
-                && (decided || (same != null && same.commit() && same.timeMs() >= txn.updatedMs()));
     }
 
     /** Completes the state of each transactional id, with an epoch that fences its producer. */
@@ -184,13 +132,12 @@ public final class RestoredTransactions {
         var records = new TreeMap<Integer, List<SimpleRecord>>();
         for (var state : states.values()) {
             var txn = state.txn();
-            int known = producers.getOrDefault(txn.producer().id(), new Producer()).epoch;
             var current = txn.producer();
             var producer = new Txn.Producer(
                     current.id(),
                     current.previousId(),
                     current.nextId(),
-                    (short) Math.max(current.epoch(), known),
+                    max(current.epoch(), epochs.getOrDefault(current.id(), current.epoch())),
                     current.lastEpoch());
             var ended = TxnMachine.completed(TxnMachine.fenced(txn.with(txn.state(), producer, nowMs), nowMs), nowMs);
             var record = TxnRecords.of(ended);

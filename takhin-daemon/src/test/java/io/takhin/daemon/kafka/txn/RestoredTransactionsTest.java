@@ -39,20 +39,6 @@ class RestoredTransactionsTest {
     private Txn state = txn(COMPLETE_ABORT, -1, NEW, -1);
 
     @Test
-    void commitsWhatIsCommittedInAnotherPartition() throws IOException {
-        // Given
-        records(0, 3, 100);
-        records(1, 3, 101);
-        marker(1, 4, ControlRecordType.COMMIT, 110);
-
-        // When
-        end();
-
-        // Then
-        assertEquals("{0=COMMIT}", ended.toString());
-    }
-
-    @Test
     void commitsWhatTheCoordinatorHadDecided() throws IOException {
         // Given
         records(0, 3, 100);
@@ -70,6 +56,21 @@ class RestoredTransactionsTest {
     }
 
     @Test
+    void commitsADecisionOfAnOldClientOnlyWhereItsMarkerIsMissing() throws IOException {
+        // Given
+        records(0, 3, 100);
+        records(1, 3, 100);
+        state(txn(PREPARE_COMMIT, 3, OLD, 105, 0, 1));
+        marker(0, 3, ControlRecordType.COMMIT, 106);
+
+        // When
+        end();
+
+        // Then
+        assertEquals("{1=COMMIT}", ended.toString());
+    }
+
+    @Test
     void abortsWhatWasNotDecided() throws IOException {
         // Given
         records(0, 3, 100);
@@ -84,22 +85,6 @@ class RestoredTransactionsTest {
         // Then
         assertEquals("{0=ABORT, 1=ABORT}", ended.toString());
         assertEquals(5, state.producer().epoch());
-    }
-
-    @Test
-    void distinguishesTheTransactionsOfOldClients() throws IOException {
-        // Given: the decision about the first transaction is known, the second one has begun
-        records(0, 3, 100);
-        records(1, 3, 100);
-        state(txn(PREPARE_COMMIT, 3, OLD, 105, 0, 1));
-        marker(0, 3, ControlRecordType.COMMIT, 106);
-        records(0, 3, 107);
-
-        // When
-        end();
-
-        // Then
-        assertEquals("{0=ABORT, 1=COMMIT}", ended.toString());
     }
 
     @Test

@@ -1,0 +1,129 @@
+package io.takhin.cli.backup;
+
+import io.takhin.cli.command.Globals;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.stream.ConsumeMessage;
+import io.takhin.common.admin.stream.ConsumeRequest;
+import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.write.ClusterSource;
+import io.takhin.common.backup.write.Cut;
+import io.takhin.common.backup.write.Upload;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.OffsetSpec;
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster that {@code backup create} reads through the admin RPC. Thread-safe. */
+final class RemoteCluster implements ClusterSource {
+
+    private final AdminClient client;
+
+    /** Deadline for all requests together, by {@link System#nanoTime}. */
+    private final Optional<Long> deadline;
+
+    private final LongConsumer stored;
+    private volatile Map<TopicId, String> names = Map.of();
+    private volatile long sizeBytes;
+
+    /**
+     * Reads a cluster.
+     *
+     * @param timeout for all requests together; without it each has the default timeout of a command
+     * @param stored called with the size of each object, on any thread
+     */
+    RemoteCluster(AdminClient client, Optional<Duration> timeout, LongConsumer stored) {
+        this.client = client;
+        this.deadline = timeout.map(duration -> System.nanoTime() + duration.toNanos());
+        this.stored = stored;
+    }
+
+    private Duration left() {
+        return deadline.map(end -> Duration.ofNanos(Math.max(1, end - System.nanoTime())))
+                .orElse(Globals.TIMEOUT_DEFAULT);
+    }
+
+    /** The size of all logs at the last cut, in bytes. */
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    @Override
+    public Cut cut() {
+        var cut = client.call(AdminMethods.BACKUP_CUT, new Cut.Request(), left());
+        names = cut.metadata().names();
+        sizeBytes = cut.extents().stream().mapToLong(Cut.Extent::sizeBytes).sum();
+        return cut;
+    }
+
+    @Override
+    public Upload.Result upload(BackupStore store, Upload upload) throws IOException {
+        var topic = Objects.requireNonNull(names.get(upload.partition().topicId()), "in the cut");
+        // From one offset earlier, for the batch before.
+        var range = new ConsumeMessage.Range(
+                topic, upload.partition().partition(), Math.max(0, upload.from() - 1), upload.to());
+        var request = new ConsumeRequest(List.of(topic), List.of(), OffsetSpec.START, OffsetSpec.END, false, false);
+        var object = ByteBuffer.allocate(0);
+        @Nullable Integer previous = null;
+        boolean full = false;
+        try (var stream = client.consume(request.at(List.of(range)), left())) {
+            for (var read = stream.next(left()); read.isPresent(); read = stream.next(left())) {
+                var batches = read.get().batches();
+                for (int at = batches.position(); at < batches.limit() && !full; ) {
+                    int size = (int) BatchFormat.sizeAt(batches, at);
+                    if (BatchFormat.endOffsetAt(batches, at) <= upload.from()) {
+                        previous = upload.checksumIfPrevious(batches, at);
+                    } else if (object.position() > 0 && object.position() + size > Upload.OBJECT_BYTES) {
+                        full = true;
+                    } else if (batches.getLong(at) < upload.to()) {
+                        object = withRoom(object, size).put(batches.slice(at, size));
+                    }
+                    at += size;
+                }
+                if (full) {
+                    break;
+                }
+            }
+        } catch (TakhinException e) {
+            if (e.error().code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Upload.Result.unreadable(e.error().message());
+        }
+        var result = upload.store(store, object.flip(), !full, previous);
+        stored.accept(object.limit());
+        return result;
+    }
+
+    private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
+        if (buffer.remaining() >= bytes) {
+            return buffer;
+        }
+        int capacity = Math.max(buffer.position() + bytes, Math.min(8 * buffer.capacity(), Upload.OBJECT_BYTES));
+        return ByteBuffer.allocate(capacity).put(buffer.flip());
+    }
+
+    /** Streams name topics by their names, so a topic that was deleted may have been read from its successor. */
+    @Override
+    public Set<PartitionId> replacedSince(Cut cut) {
+        var now = client.call(AdminMethods.BACKUP_CUT, new Cut.Request(), left());
+        var groups = now.extents().stream().collect(Collectors.toMap(Cut.Extent::id, Cut.Extent::dataGroup));
+        return cut.extents().stream()
+                .filter(extent -> !Objects.equals(groups.get(extent.id()), extent.dataGroup()))
+                .map(Cut.Extent::id)
+                .collect(Collectors.toSet());
+    }
+}

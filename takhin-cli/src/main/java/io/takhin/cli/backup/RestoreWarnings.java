@@ -1,0 +1,90 @@
+package io.takhin.cli.backup;
+
+import io.takhin.cli.output.ShortNumbers;
+import io.takhin.cli.output.Text;
+import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.backup.DamagedObjectException;
+import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.RestorePoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Says what a restore point lacks that the user may expect from the time that was asked for. */
+final class RestoreWarnings {
+
+    private RestoreWarnings() {}
+
+    /** The warnings for a restore of some topics. */
+    static List<String> about(BackupSource.Chosen chosen, RestorePoint point, List<TopicDefinition> topics)
+            throws IOException {
+        var warnings = new ArrayList<String>();
+        var later = chosen.timeline().manifests().stream()
+                .filter(key -> ManifestKey.ORDER.compare(key, point.key()) > 0)
+                .toList();
+        long toMs = chosen.toMs().orElse(Long.MAX_VALUE);
+        var next = later.stream().filter(ManifestKey::complete).findFirst();
+        var unfinished = later.stream()
+                .takeWhile(key -> !key.complete())
+                .filter(key -> key.timeMs() <= toMs)
+                .reduce((_, last) -> last);
+        var time = Text.time(point.key().timeMs());
+        if (toMs > point.key().timeMs()) {
+            if (next.isPresent()) {
+                missedUntil(chosen, point, next.get(), topics).ifPresent(warnings::add);
+            } else if (chosen.toMs().isPresent()) {
+                warnings.add("the newest restore point is that of " + time + "; the backup has nothing of the "
+                        + ShortNumbers.span(toMs - point.key().timeMs()) + " from then until " + Text.time(toMs));
+            }
+        }
+        unfinished.ifPresent(key -> warnings.add("after " + time + " the cluster stored more records, until "
+                + Text.time(key.timeMs()) + ", but no complete restore point; --allow-incomplete restores them"));
+        return warnings;
+    }
+
+    /** What the next restore point shows to have been written in between. */
+    private static Optional<String> missedUntil(
+            BackupSource.Chosen chosen, RestorePoint point, ManifestKey nextKey, List<TopicDefinition> topics)
+            throws IOException {
+        var missed = "records written after the restore point of "
+                + Text.time(point.key().timeMs()) + " are not restored";
+        var time = Text.time(nextKey.timeMs());
+        RestorePoint next;
+        try {
+            if (!chosen.reader().canRead(nextKey.copy())) {
+                return Optional.of(missed + "; the next one, of " + time + ", needs key "
+                        + nextKey.copy().keyId());
+            }
+            next = chosen.reader().read(nextKey);
+        } catch (DamagedObjectException e) {
+            return Optional.of(missed + "; the next one, of " + time + ", is damaged");
+        }
+        boolean all = topics.size() == point.metadata().topics().size();
+        var names = topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
+        var lost = next.gaps().stream()
+                .filter(gap -> gap.untilMs() == nextKey.timeMs() && (all || names.contains(gap.topic())))
+                .map(Gap::topic)
+                .toList();
+        long records = (all ? next.metadata().topics() : topics)
+                .stream()
+                        .filter(topic -> !topic.name().equals("__transaction_state"))
+                        .flatMap(RestorePoint::partitionsOf)
+                        .mapToLong(id -> Math.max(
+                                0,
+                                next.partition(id).end() - point.partition(id).end()))
+                        .sum();
+        if (!lost.isEmpty()) {
+            return Optional.of(missed + "; some of " + String.join(", ", lost) + " were deleted before " + time
+                    + " and are in no restore point");
+        }
+        var reason = next.facts().reason().isEmpty() ? "" : " (" + next.facts().reason() + ")";
+        return records > 0 || (all && !next.metadata().equals(point.metadata()))
+                ? Optional.of(missed + "; the next one has "
+                        + (records > 0 ? Text.count(records, "more offset") : "other metadata") + ": --to " + time
+                        + reason)
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,59 @@
+package io.takhin.cli.backup;
+
+import io.takhin.cli.output.Text;
+import io.takhin.common.backup.Timeline;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses among the timelines of a backup. Only the operator knows which of two copies of a cluster is the real one.
+ */
+final class Timelines {
+
+    private Timelines() {}
+
+    /**
+     * The timeline that is named, or the only one that can be meant.
+     *
+     * @param named the id of any writer that only one timeline has
+     * @param toMs the time to restore, if there is one
+     * @throws TakhinException with NOT_FOUND if none has that id, with USAGE if several can be meant
+     */
+    static Timeline choose(List<Timeline> all, Optional<String> named, Optional<Long> toMs) {
+        var candidates = all.stream()
+                .filter(timeline -> named.map(timeline.writers()::contains).orElse(true))
+                .toList();
+        if (candidates.isEmpty()) {
+            throw TakhinException.of(
+                    ErrorCode.NOT_FOUND, "there is no timeline " + named.orElseThrow() + ", but " + text(all));
+        }
+        var restorable = candidates.stream()
+                .filter(timeline -> timeline.at(toMs, true).isPresent())
+                .toList();
+        // A timeline that ended before the retention time of another one began is only left over.
+        var current = restorable.stream()
+                .filter(timeline -> restorable.stream()
+                        .noneMatch(other -> timeline.manifests().getLast().timeMs()
+                                < other.manifests().getFirst().timeMs()))
+                .toList();
+        if (current.stream().map(timeline -> timeline.at(toMs, true)).distinct().count() > 1) {
+            throw TakhinException.of(
+                            ErrorCode.USAGE, "copies of the cluster have written several timelines: " + text(current))
+                    .withHint("name one with --timeline ID; takhin backup status shows that of a running cluster");
+        }
+        return (current.isEmpty() ? candidates : current).getFirst();
+    }
+
+    private static String text(List<Timeline> timelines) {
+        return timelines.stream().map(Timelines::text).collect(Collectors.joining(" and "));
+    }
+
+    /** Describes a timeline in a few words. */
+    static String text(Timeline timeline) {
+        return timeline.id() + " (" + timeline.origin() + ", until "
+                + Text.time(timeline.manifests().getLast().timeMs()) + ")";
+    }
+}

@@ -1,0 +1,203 @@
+package io.takhin.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliRun;
+import io.takhin.cli.fake.FakeAdminClient;
+import io.takhin.common.backup.BackupSecret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the commands say about a backup, intact and damaged. It has restore points at 11:00, 11:01 and 11:02. */
+class BackupCommandsTest {
+
+    @TempDir
+    private Path directory;
+
+    private WrittenBackup backup;
+    private CliRun cli;
+
+    @BeforeEach
+    void write() throws IOException {
+        backup = new WrittenBackup(directory.resolve("store"));
+        for (int minute = 0; minute < 3; minute++) {
+            backup.write("orders", "order " + minute);
+            backup.point("2026-01-31T11:0" + minute + ":00Z", "");
+        }
+    }
+
+    @Test
+    void listsVerifiesAndRehearses() throws IOException {
+        assertEquals(ExitCode.OK, run("list", "--points"));
+        assertEquals("""
+            TIME                   SIZE  KEY    NOTE
+            2026-01-31T11:00:00Z   75 B  plain
+            2026-01-31T11:01:00Z  150 B  plain
+            2026-01-31T11:02:00Z  225 B  plain
+            """, cli.out());
+        assertEquals(ExitCode.OK, run("list", "--partitions", "--to", "2026-01-31T11:01:00Z"));
+        assertEquals("TOPIC   PARTITION  START  END\norders          0      0    2\n", cli.out());
+        assertEquals(ExitCode.OK, run("verify"));
+        assertEquals("intact: 3 restore points, 225 B; the newest is that of 2026-01-31T11:02:00Z\n", cli.out());
+        assertEquals(List.of(), backup.files("rehearsed-"));
+        assertEquals(ExitCode.OK, run("verify", "--restore"), cli::err);
+        assertEquals(1, backup.files("rehearsed-").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "empty", "changed", "replaced"})
+    void refusesARestorePointWhoseNewestObjectIs(String fault) throws IOException {
+        // Given
+        var objects = backup.files("/records/");
+        var bytes = Files.readAllBytes(objects.getLast());
+        bytes[bytes.length - 2] ^= 1;
+        switch (fault) {
+            case "missing" -> Files.delete(objects.getLast());
+            case "empty" -> Files.write(objects.getLast(), new byte[0]);
+            case "changed" -> Files.write(objects.getLast(), bytes);
+            default -> Files.write(objects.getLast(), Files.readAllBytes(objects.getFirst()));
+        }
+
+        // Then
+        assertEquals(ExitCode.BAD_DATA, run("verify"));
+        assertTrue(
+                cli.err()
+                        .contains("1 of 3 restore points can't be restored completely; the newest intact one is that of"
+                                + " 2026-01-31T11:01:00Z"),
+                cli.err());
+        assertEquals(1, backup.files("damaged-").size());
+        assertEquals(ExitCode.BAD_DATA, run("verify", "--restore"));
+        assertEquals(List.of(), backup.files("rehearsed-"));
+        assertEquals(ExitCode.BAD_DATA, restore());
+        assertTrue(cli.err().contains("orders-0, offsets 2 to 2"), cli.err());
+        assertFalse(Files.exists(directory.resolve("data/node.json")));
+        assertEquals(ExitCode.OK, restore("--allow-incomplete"), cli::err);
+        assertTrue(cli.out().endsWith("INCOMPLETE\n"), cli.out());
+        assertTrue(cli.err().contains("warning: not restored: orders-0, offsets 2 to 2"), cli.err());
+    }
+
+    @Test
+    void doesNotFallBackToAnOlderPointIfAManifestIsDamaged() throws IOException {
+        // Given
+        Files.write(backup.files("/manifests/").getLast(), new byte[20]);
+
+        // Then
+        assertEquals(ExitCode.BAD_DATA, restore("--dry-run"));
+        assertEquals(ExitCode.BAD_DATA, run("verify"));
+        assertEquals(ExitCode.OK, run("list", "--points"));
+        assertTrue(cli.out().contains("can't be restored: checksum mismatch"), cli.out());
+    }
+
+    @Test
+    void namesTheTimeOfTheRestorePointAndWhatItLacks() throws IOException {
+        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:01:30Z"));
+        assertTrue(cli.out().endsWith("as of 2026-01-31T11:01:00Z\n"), cli.out());
+        assertTrue(cli.err().contains("the next one has 1 more offset: --to 2026-01-31T11:02:00Z"), cli.err());
+        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:01:00Z"));
+        assertEquals("", cli.err());
+        assertEquals(ExitCode.OK, restore("--dry-run", "--quiet", "--to", "2030-01-01T00:00:00Z"));
+        assertTrue(cli.err().contains("the newest restore point is that of 2026-01-31T11:02:00Z"), cli.err());
+        assertEquals(ExitCode.NOT_FOUND, restore("--dry-run", "--to", "2026-01-31T10:59:59Z"));
+    }
+
+    @Test
+    void showsAGapAndTheDeletedTopic() throws IOException {
+        // Given
+        backup.delete("orders");
+        backup.point("2026-01-31T11:03:00Z", "");
+
+        // Then
+        assertEquals(ExitCode.OK, run("list", "--topics"));
+        assertTrue(cli.out().contains("orders") && cli.out().contains("2026-01-31T11:02:00Z"), cli.out());
+        assertTrue(cli.err().contains("gap: topic orders was deleted"), cli.err());
+        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:02:30Z"));
+        assertTrue(cli.err().contains("are in no restore point"), cli.err());
+    }
+
+    @Test
+    void restoresAnUnfinishedCopyOnlyOnRequest() throws IOException {
+        // Given
+        backup = new WrittenBackup(directory.resolve("store/other"));
+        backup.write("orders", "order");
+        backup.progress("2026-01-31T11:00:00Z", "payments-0 is unavailable");
+        var store = directory.resolve("store/other");
+
+        // Then
+        assertEquals(ExitCode.NOT_FOUND, run(store, "verify"));
+        var restore = new ArrayList<>(List.of("--id", "1", "--raft", "127.0.0.1:1", "--data-dir", directory + "/data"));
+        assertEquals(ExitCode.NOT_FOUND, run(store, "restore", restore.toArray(String[]::new)));
+        restore.add("--allow-incomplete");
+        assertEquals(ExitCode.OK, run(store, "restore", restore.toArray(String[]::new)), cli::err);
+        assertTrue(cli.err().contains("not restored: payments-0 is unavailable"), cli.err());
+    }
+
+    @Test
+    void asksWhichTimelineIsMeant() throws IOException {
+        // Given
+        backup.begin("00000002-0000000b", List.of("00000001-0000000a"), Optional.empty());
+        backup.point("2026-01-31T11:03:00Z", "");
+        backup.begin("00000002-0000000c", List.of("00000001-0000000a"), Optional.empty());
+        backup.point("2026-01-31T11:04:00Z", "");
+
+        // Then
+        assertEquals(ExitCode.USAGE, restore("--dry-run"));
+        assertTrue(cli.err().contains("host-b") && cli.err().contains("host-c"), cli.err());
+        assertEquals(ExitCode.OK, restore("--dry-run", "--timeline", "00000002-0000000b"));
+        assertTrue(cli.out().endsWith("as of 2026-01-31T11:03:00Z\n"), cli.out());
+        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:02:00Z"), "both have this point");
+    }
+
+    @Test
+    void callsNothingIntactThatItCouldNotDecrypt() throws IOException {
+        // Given
+        var keys = new ArrayList<String>();
+        for (var digits : List.of("0f", "1e")) {
+            int number = keys.size() + 2;
+            var earlier = "0000000" + (number - 1) + "-0000000a";
+            backup.begin(
+                    "0000000" + number + "-0000000a",
+                    List.of(earlier),
+                    Optional.of(BackupSecret.of(digits.repeat(32))));
+            backup.point("2026-01-31T11:1" + number + ":00Z", "");
+            var file = Files.writeString(directory.resolve(digits), digits.repeat(32));
+            keys.add(Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"))
+                    .toString());
+        }
+
+        // Then
+        assertEquals(ExitCode.USAGE, run("verify", "--key-file", keys.getLast()));
+        assertEquals(ExitCode.OK, run("verify", "--key-file", keys.getLast(), "--key-file", keys.getFirst()));
+        assertEquals(ExitCode.USAGE, restore("--dry-run", "--key-file", keys.getFirst()));
+        assertEquals(ExitCode.OK, restore("--dry-run", "--key-file", keys.getFirst(), "--to", "2026-01-31T11:12:00Z"));
+    }
+
+    private ExitCode restore(String... options) {
+        var words = new ArrayList<>(List.of("--id", "1", "--raft", "127.0.0.1:1", "--data-dir", directory + "/data"));
+        words.addAll(List.of(options));
+        return run("restore", words.toArray(String[]::new));
+    }
+
+    private ExitCode run(String verb, String... options) {
+        return run(directory.resolve("store"), verb, options);
+    }
+
+    private ExitCode run(Path store, String verb, String... options) {
+        cli = new CliRun(new FakeAdminClient());
+        return cli.run(Stream.concat(Stream.of("backup", verb, store.toString()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+}

@@ -1,0 +1,129 @@
+package io.takhin.common.backup;
+
+import io.takhin.common.store.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The manifests and writers of one cluster in a store, from listings. Listings may have any order. Immutable.
+ *
+ * @param copies the full copies, with the writers that have a marker or a manifest in each
+ * @param markers the readable markers, by the id of their writer
+ * @param manifests the manifests of all timelines, in {@link ManifestKey#ORDER}
+ */
+public record Catalog(
+        String clusterId,
+        Map<FullCopy, Set<String>> copies,
+        Map<String, WriterMarker> markers,
+        List<ManifestKey> manifests) {
+
+    /** The ids of the clusters with a backup in a store, sorted. */
+    public static List<String> clusters(ObjectStore store) throws IOException {
+        return copies(store).stream()
+                .map(FullCopy::clusterId)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static List<FullCopy> copies(ObjectStore store) throws IOException {
+        return store.directories("").stream()
+                .sorted()
+                .flatMap(name -> FullCopy.parse(name).stream())
+                .toList();
+    }
+
+    /** Lists the backup of a cluster. It needs no key. */
+    public static Catalog read(ObjectStore store, String clusterId) throws IOException {
+        var copies = new LinkedHashMap<FullCopy, Set<String>>();
+        var markers = new HashMap<String, WriterMarker>();
+        var manifests = new TreeSet<>(ManifestKey.ORDER);
+        for (var copy : copies(store)) {
+            if (copy.clusterId().equals(clusterId)) {
+                var writers = new TreeSet<String>();
+                // Manifests first: the marker of each is older, so it is in the later listing.
+                store.list(
+                        copy.manifests(),
+                        object -> ManifestKey.parse(
+                                        copy,
+                                        object.key().substring(copy.manifests().length()))
+                                .ifPresent(key -> {
+                                    manifests.add(key);
+                                    writers.add(key.writer());
+                                }));
+                writers.addAll(Reports.list(store, copy).writers());
+                for (var writer : writers) {
+                    try {
+                        markers.put(writer, new BackupStore(store, copy, Optional.empty()).marker(writer));
+                    } catch (DamagedObjectException e) {
+                        // Without it, the writer counts as a successor of all earlier ones.
+                    }
+                }
+                copies.put(copy, writers);
+            }
+        }
+        return new Catalog(clusterId, copies, markers, List.copyOf(manifests));
+    }
+
+    /** The ids of all writers, sorted. */
+    public NavigableSet<String> writers() {
+        return copies.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** These writers and all that came before them in their cluster. */
+    public Set<String> ancestry(Collection<String> newest) {
+        var all = writers();
+        var found = new HashSet<>(newest);
+        var open = new ArrayDeque<>(newest);
+        for (var writer = open.poll(); writer != null; writer = open.poll()) {
+            var marker = markers.get(writer);
+            Collection<String> earlier =
+                    marker != null ? marker.earlier() : all.contains(writer) ? all.headSet(writer) : List.of();
+            earlier.stream().filter(found::add).forEach(open::add);
+        }
+        return found;
+    }
+
+    /** The timelines that have manifests, the one with the newest writer first. */
+    public List<Timeline> timelines() {
+        var timelines = new ArrayList<Timeline>();
+        for (var key : manifests.reversed()) {
+            if (timelines.stream().noneMatch(known -> known.writers().contains(key.writer()))) {
+                var writers = ancestry(List.of(key.writer()));
+                var marker = markers.get(key.writer());
+                timelines.add(new Timeline(key.writer(), marker == null ? "" : marker.origin(), writers, of(writers)));
+            }
+        }
+        return timelines;
+    }
+
+    /** The manifests of some writers, in order. */
+    public List<ManifestKey> of(Set<String> writers) {
+        return manifests.stream().filter(key -> writers.contains(key.writer())).toList();
+    }
+
+    /** The manifests from the beginning of a chain up to one of them, as far as the store has them. */
+    public List<ManifestKey> chain(ManifestKey last) {
+        return manifests.stream()
+                .filter(key -> key.sharesChain(last) && key.sequence() <= last.sequence())
+                .toList();
+    }
+
+    /** Whether a node's continuous backup wrote a manifest, rather than {@code takhin backup create}. */
+    public boolean isContinuous(String writer) {
+        var marker = markers.get(writer);
+        return marker == null || marker.continuous();
+    }
+}

@@ -1,0 +1,67 @@
+package io.takhin.common.backup;
+
+import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The state that a manifest describes, together with the manifests before it in its chain. Immutable.
+ *
+ * @param key the manifest. Unless it is {@linkplain ManifestKey#complete complete}, this is only the progress of a copy
+ * @param facts what each manifest states anew
+ * @param partitions the partitions that ever had a record
+ * @param gaps the most recent gaps, the oldest first
+ */
+public record RestorePoint(
+        ManifestKey key,
+        Facts facts,
+        BackupMetadata metadata,
+        Map<PartitionId, StoredPartition> partitions,
+        List<Gap> gaps) {
+
+    /** Copies the collections. */
+    public RestorePoint {
+        partitions = Map.copyOf(partitions);
+        gaps = List.copyOf(gaps);
+    }
+
+    /**
+     * The parts of a restore point that are small enough for every manifest.
+     *
+     * @param startedMs when the cut began, in ms since the epoch: it has every record that was acknowledged before
+     * @param term the highest Raft term, which is the highest leader epoch that clients may know
+     * @param nextProducerId the first producer id that the cluster had not allocated
+     * @param reason why it was made out of turn, such as "before deleting topic orders"; otherwise empty
+     * @param unfinished why it is not complete, a line for each of the first partitions; empty if it is
+     */
+    public record Facts(long startedMs, long term, long nextProducerId, String reason, List<String> unfinished) {
+
+        /** Copies the list. */
+        public Facts {
+            unfinished = List.copyOf(unfinished);
+        }
+    }
+
+    /** A partition; it is empty if it never had a record. */
+    public StoredPartition partition(PartitionId id) {
+        return partitions.getOrDefault(id, StoredPartition.EMPTY);
+    }
+
+    /** The partitions of a topic, by number. */
+    public static Stream<PartitionId> partitionsOf(TopicDefinition topic) {
+        var id = TopicId.parse(topic.id());
+        return IntStream.range(0, topic.partitions()).mapToObj(number -> new PartitionId(id, number));
+    }
+
+    /** The size of the record batches of these topics, in bytes. */
+    public long recordBytes(List<TopicDefinition> topics) {
+        return topics.stream()
+                .flatMap(RestorePoint::partitionsOf)
+                .mapToLong(id -> partition(id).recordBytes())
+                .sum();
+    }
+}

@@ -1,0 +1,319 @@
+package io.takhin.common.backup.write;
+
+import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.StoredPartition;
+import io.takhin.common.backup.Tasks;
+import io.takhin.common.model.PartitionId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the restore points of one writer into one full copy. Used by one thread, except where noted.
+ *
+ * <p>A restore point is made in three steps. The cluster makes a {@link Cut}. Each {@link PartitionCopy} is brought up
+ * to its offsets in the cut. Then a manifest names the offsets and the objects. The manifest is stored last, so it
+ * never names anything that was not stored, and an interruption at any time leaves only objects that nothing refers to.
+ *
+ * <p>Records can be deleted or compacted between the cut and the time at which they are read. The cut is then dropped
+ * for a new one, which needs only the few records that were appended meanwhile. While no restore point comes about, for
+ * instance during the first copy, manifests that are marked as incomplete preserve the progress for the next writer.
+ */
+public final class BackupWriter {
+
+    private static final int CUTS_MAX = 10;
+
+    /** A topic that is deleted after a cut can't be read, but a log that is unreadable twice is not retried at once. */
+    private static final int UNREADABLE_CUTS_MAX = 2;
+
+    /** The number of partitions that are copied between two chances to store the progress. */
+    private static final int PARTITIONS_IN_TURN = 64;
+
+    private static final int OBJECTS_IN_TURN = 2;
+    private static final int PROBLEMS_LISTED = 20;
+
+    private final Options options;
+    private final Context context;
+    private final ManifestChain chain;
+    private final GapLog gaps;
+    private final Map<PartitionId, PartitionCopy> copies = new LinkedHashMap<>();
+    private volatile @Nullable RestorePoint newest;
+    private volatile long pendingBytes;
+    private @Nullable Timed cut;
+    private long manifestNanos;
+    private boolean progressed;
+    private boolean busy;
+
+    /**
+     * How a writer works.
+     *
+     * @param threads copy partitions in parallel
+     * @param progressInterval how long it goes without a manifest before it stores its progress
+     * @param chainAgeMax the maximum time that a chain of manifests spans
+     * @param nanos a monotonic clock
+     * @param gaps receives the announcements of deleted topics
+     * @param beforeManifest called before each manifest is stored; it throws to prevent that
+     */
+    public record Options(
+            Executor threads,
+            Duration progressInterval,
+            Duration chainAgeMax,
+            InstantSource clock,
+            LongSupplier nanos,
+            GapLog gaps,
+            Precondition beforeManifest) {}
+
+    /** The store works, but the cluster can't provide all records of a cut now. */
+    public static final class UnavailableException extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        UnavailableException(String message) {
+            super(message);
+        }
+    }
+
+    /** A check that may read the store. */
+    @FunctionalInterface
+    public interface Precondition {
+        /** Throws if the writer must not continue. */
+        void check() throws IOException;
+    }
+
+    /** What the copies of all partitions use. */
+    record Context(BackupStore store, String writer, ClusterSource source, Folding folding, LongSupplier nanos) {}
+
+    /** A cut with the times at which it began and was complete, in ms since the epoch. */
+    private record Timed(Cut cut, long startedMs, long timeMs) {}
+
+    /**
+     * Creates a writer whose marker is stored.
+     *
+     * @param progress the newest manifest in the copy, whose objects are reused as far as the logs continue them
+     * @param newest the newest restore point in the copy
+     */
+    public BackupWriter(
+            BackupStore store,
+            String id,
+            ClusterSource source,
+            Optional<RestorePoint> progress,
+            Optional<RestorePoint> newest,
+            Options options) {
+        this.options = options;
+        this.gaps = options.gaps;
+        this.context = new Context(store, id, source, new Folding(store, id), options.nanos);
+        this.chain = new ManifestChain(store, id, options.chainAgeMax);
+        this.newest = newest.orElse(null);
+        this.manifestNanos = options.nanos.getAsLong();
+        progress.ifPresent(point -> point.metadata().topics().stream()
+                .flatMap(RestorePoint::partitionsOf)
+                .forEach(partition -> copies.put(partition, new PartitionCopy(partition, point.partition(partition)))));
+    }
+
+    /** The newest restore point. Thread-safe. */
+    public Optional<RestorePoint> newest() {
+        return Optional.ofNullable(newest);
+    }
+
+    /** The estimated size of the records that the current cut still needs, in bytes. Thread-safe. */
+    public long pendingBytes() {
+        return pendingBytes;
+    }
+
+    /** Whether a partition has recently filled a whole object, so that {@link #storeFullObjects} is worthwhile. */
+    public boolean isBusy() {
+        return busy;
+    }
+
+    /** Makes the next restore point independent of the stored objects of a partition. */
+    public void copyAgain(PartitionId partition) {
+        copies.remove(partition);
+    }
+
+    /** Makes the next restore point independent of the stored manifests. */
+    public void restartChain() {
+        chain.restart();
+    }
+
+    /**
+     * Stores a restore point that has every record that was acknowledged before the call.
+     *
+     * @param reason why it is made out of turn, or empty
+     * @throws IOException if the store fails or a partition is unavailable. Another call continues the work
+     */
+    public RestorePoint storeRestorePoint(String reason) throws IOException {
+        busy = false;
+        for (int cuts = 1; ; cuts++) {
+            var current = nextCut();
+            if (cuts == 1) {
+                // One at a time, because the restore point waits for it.
+                copies.values().stream()
+                        .filter(PartitionCopy::isOutgrown)
+                        .findFirst()
+                        .ifPresent(PartitionCopy::restart);
+            }
+            copy(current, PartitionCopy::hasWork);
+            var problems = problems(current.cut);
+            if (problems.isEmpty()) {
+                return commit(current, reason, problems);
+            }
+            boolean unreadable = !current.cut.problems().isEmpty()
+                    || copies.values().stream().anyMatch(copy -> copy.problem().isPresent());
+            if (cuts >= (unreadable ? UNREADABLE_CUTS_MAX : CUTS_MAX)) {
+                storeProgressIfDue();
+                throw new UnavailableException(
+                        problems.getFirst() + (problems.size() > 1 ? ", and " + (problems.size() - 1) + " more" : ""));
+            }
+        }
+    }
+
+    /**
+     * Stores the records that fill whole objects. Called between restore points, it spreads the load over the interval,
+     * reads records while they are still in the page cache, and leaves little to do after the next cut.
+     */
+    public void storeFullObjects() throws IOException {
+        copy(nextCut(), copy -> copy.hasWork() && copy.pendingBytes() >= Upload.OBJECT_BYTES);
+    }
+
+    private Timed nextCut() throws IOException {
+        long startedNanos = options.nanos.getAsLong();
+        long startedMs = options.clock.millis();
+        var made = context.source.cut();
+        var timed = new Timed(made, startedMs, Math.max(startedMs, options.clock.millis()));
+        var names = made.metadata().names();
+        gaps.saw(names, startedNanos);
+        copies.keySet().removeIf(partition -> !names.containsKey(partition.topicId()));
+        for (var extent : made.extents()) {
+            copies.computeIfAbsent(extent.id(), id -> new PartitionCopy(id, StoredPartition.EMPTY))
+                    .aim(extent, startedNanos);
+        }
+        cut = timed;
+        return timed;
+    }
+
+    /** Lets the partitions take turns, so that a large one does not keep the others from being stored. */
+    private void copy(Timed current, Predicate<PartitionCopy> wanted) throws IOException {
+        var queue = current.cut.extents().stream()
+                .map(extent -> Objects.requireNonNull(copies.get(extent.id())))
+                .filter(wanted)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        busy |= queue.stream().anyMatch(copy -> copy.pendingBytes() >= Upload.OBJECT_BYTES);
+        while (!queue.isEmpty()) {
+            pendingBytes = queue.stream().mapToLong(PartitionCopy::pendingBytes).sum();
+            var turn = Stream.generate(queue::poll)
+                    .limit(Math.min(PARTITIONS_IN_TURN, queue.size()))
+                    .toList();
+            progressed = true;
+            takeTurn(turn, wanted);
+            turn.stream().filter(wanted).forEach(queue::add);
+            if (!queue.isEmpty()) {
+                storeProgressIfDue();
+            }
+        }
+        pendingBytes = 0;
+        for (var partition : context.source.replacedSince(current.cut)) {
+            Optional.ofNullable(copies.get(partition)).ifPresent(PartitionCopy::replaced);
+        }
+    }
+
+    /** Returns or throws only when all tasks have ended, because they own their partitions until then. */
+    private void takeTurn(List<PartitionCopy> turn, Predicate<PartitionCopy> wanted) throws IOException {
+        long sequence = chain.sequence();
+        var failure = new AtomicReference<@Nullable Exception>();
+        var tasks = turn.stream()
+                .map(copy -> Tasks.start(options.threads, () -> {
+                    try {
+                        for (int i = 0; i < OBJECTS_IN_TURN && wanted.test(copy) && failure.get() == null; i++) {
+                            copy.step(context, sequence);
+                        }
+                    } catch (IOException | RuntimeException e) {
+                        failure.compareAndSet(null, e);
+                    }
+                    return copy;
+                }))
+                .toList();
+        for (var task : tasks) {
+            Tasks.result(task);
+        }
+        switch (failure.get()) {
+            case IOException e -> throw e;
+            case RuntimeException e -> throw e;
+            case null, default -> {}
+        }
+    }
+
+    /** Why the copies are not the state at a cut; empty if they are. */
+    private List<String> problems(Cut current) {
+        var problems = new ArrayList<>(current.problems());
+        var names = current.metadata().names();
+        for (var extent : current.extents()) {
+            var copy = Objects.requireNonNull(copies.get(extent.id()));
+            var name = names.get(extent.topic()) + "-" + extent.partition();
+            if (copy.problem().isPresent()) {
+                problems.add(name + " can't be read: " + copy.problem().get());
+            } else if (copy.stored().end() < extent.end()) {
+                problems.add(
+                        name + " is stored only up to offset " + copy.stored().end() + " of " + extent.end());
+            } else if (copy.needsLaterCut() || copy.hasWork()) {
+                problems.add(name + " was compacted, trimmed or moved while it was copied");
+            }
+        }
+        return problems;
+    }
+
+    private void storeProgressIfDue() throws IOException {
+        if (options.nanos.getAsLong() - manifestNanos >= options.progressInterval.toNanos()) {
+            storeProgress();
+        }
+    }
+
+    /** Stores a manifest that is not a restore point, if records were stored since the last manifest. */
+    public void storeProgress() throws IOException {
+        if (cut != null && progressed) {
+            var problems = problems(cut.cut);
+            commit(cut, "", problems.isEmpty() ? List.of("the copy was interrupted") : problems);
+        }
+    }
+
+    private RestorePoint commit(Timed current, String reason, List<String> problems) throws IOException {
+        options.beforeManifest.check();
+        var made = current.cut;
+        var partitions = new HashMap<PartitionId, StoredPartition>();
+        copies.forEach((id, copy) -> partitions.put(id, copy.stored()));
+        partitions.values().removeIf(StoredPartition.EMPTY::equals);
+        var last = newest;
+        boolean complete = problems.isEmpty();
+        var known = last == null ? List.<Gap>of() : complete ? gaps.after(last, made, current.timeMs) : last.gaps();
+        var unfinished = new ArrayList<>(problems.subList(0, Math.min(PROBLEMS_LISTED, problems.size())));
+        if (problems.size() > PROBLEMS_LISTED) {
+            unfinished.add((problems.size() - PROBLEMS_LISTED) + " more partitions are not complete");
+        }
+        var facts = new RestorePoint.Facts(current.startedMs, made.term(), made.nextProducerId(), reason, unfinished);
+        var point = chain.append(
+                current.timeMs, complete, key -> new RestorePoint(key, facts, made.metadata(), partitions, known));
+        manifestNanos = options.nanos.getAsLong();
+        progressed = false;
+        if (complete) {
+            newest = point;
+            gaps.recorded(point);
+        }
+        return point;
+    }
+}

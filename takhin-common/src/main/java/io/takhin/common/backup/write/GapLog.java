@@ -1,0 +1,108 @@
+package io.takhin.common.backup.write;
+
+import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the records that no restore point has: those that were written after one restore point and deleted before the
+ * next. Thread-safe.
+ */
+public final class GapLog {
+
+    /** The number of gaps that a manifest keeps. */
+    private static final int GAPS_MAX = 100;
+
+    /** A deletion that was announced has taken place or failed after this time. */
+    private static final long ANNOUNCED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The topics that were seen since the last restore point, with their names. */
+    private final Map<TopicId, String> seen = new HashMap<>();
+
+    /** The topics whose records were all in a restore point when their deletion was requested, and since when. */
+    private final Map<TopicId, Long> covered = new HashMap<>();
+
+    /** The reason of a restore point that is made because a topic is about to be deleted. */
+    public static String beforeDeleting(String topic) {
+        return "before deleting topic " + topic;
+    }
+
+    /** Notes that a topic is about to be deleted, and that its last records may be in no restore point. */
+    public synchronized void deleting(TopicId topic, String name) {
+        seen.put(topic, name);
+        covered.remove(topic);
+    }
+
+    /** Notes that a restore point has all records of a topic that is about to be deleted. */
+    public synchronized void covered(TopicId topic, long nowNanos) {
+        covered.put(topic, nowNanos);
+    }
+
+    /** Notes the topics of a cut, which may not become a restore point. */
+    synchronized void saw(Map<TopicId, String> topics, long nowNanos) {
+        seen.putAll(topics);
+        covered.entrySet()
+                .removeIf(each -> topics.containsKey(each.getKey()) && nowNanos - each.getValue() > ANNOUNCED_NANOS);
+    }
+
+    /**
+     * The gaps of a restore point, followed by those between it and a cut.
+     *
+     * @param timeMs the time of the cut
+     */
+    synchronized List<Gap> after(RestorePoint last, Cut cut, long timeMs) {
+        var names = cut.metadata().names();
+        long sinceMs = last.key().timeMs();
+        var found = new TreeMap<String, Gap>();
+        for (var extent : cut.extents()) {
+            long records = extent.start() - last.partition(extent.id()).end();
+            if (records > 0) {
+                var topic = Objects.requireNonNull(names.get(extent.topic()));
+                found.merge(topic, new Gap(topic, sinceMs, timeMs, records, false), GapLog::joined);
+            }
+        }
+        // Another writer may have made the last restore point for the deletion.
+        var reasons = List.of(last.facts().reason().split(", ", -1));
+        var before = new HashMap<>(seen);
+        before.putAll(last.metadata().names());
+        before.forEach((id, topic) -> {
+            if (!names.containsKey(id) && !covered.containsKey(id) && !reasons.contains(beforeDeleting(topic))) {
+                found.merge(topic, new Gap(topic, sinceMs, timeMs, 0, true), GapLog::joined);
+            }
+        });
+        found.keySet().removeIf(Gap::isExpectedIn);
+        var gaps = new ArrayList<Gap>();
+        for (var gap : last.gaps()) {
+            // A topic whose retention is shorter than the interval has one growing gap, and displaces no others.
+            if (gap.untilMs() == sinceMs && found.containsKey(gap.topic())) {
+                found.merge(gap.topic(), gap, GapLog::joined);
+            } else {
+                gaps.add(gap);
+            }
+        }
+        gaps.addAll(found.values());
+        return gaps.subList(Math.max(0, gaps.size() - GAPS_MAX), gaps.size());
+    }
+
+    private static Gap joined(Gap one, Gap other) {
+        return new Gap(
+                one.topic(),
+                Math.min(one.sinceMs(), other.sinceMs()),
+                Math.max(one.untilMs(), other.untilMs()),
+                one.records() + other.records(),
+                one.topicDeleted() || other.topicDeleted());
+    }
+
+    /** Forgets what a new restore point has recorded. */
+    synchronized void recorded(RestorePoint point) {
+        seen.clear();
+        covered.keySet().retainAll(point.metadata().names().keySet());
+    }
+}

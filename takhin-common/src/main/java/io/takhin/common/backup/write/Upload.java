@@ -1,0 +1,88 @@
+package io.takhin.common.backup.write;
+
+import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.ObjectRef;
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.BatchFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to store the next records of a partition as one object.
+ *
+ * @param from the first offset
+ * @param to the offset after the last one that is wanted. If it equals {@code from}, only the batch before is looked up
+ * @param writer the id of the writer
+ * @param sequence the sequence number of the writer's next manifest
+ */
+public record Upload(PartitionId partition, long from, long to, String writer, long sequence) {
+
+    /** Maximum size of the record batches in an object, unless a single batch is larger. */
+    public static final int OBJECT_BYTES = 8 << 20;
+
+    /**
+     * The outcome.
+     *
+     * @param object the object; null if there were no batches
+     * @param end the offset up to which the partition was read
+     * @param tail the checksum of the batch that ends at {@code end}; null if there is none
+     * @param previous the checksum of the log's batch that ends at {@code from}; null if there is none
+     * @param holes whether records were missing in the log, because they were compacted or deleted
+     * @param problem why the log can't be read now; null if it was
+     */
+    public record Result(
+            @Nullable ObjectRef object,
+            long end,
+            @Nullable Integer tail,
+            @Nullable Integer previous,
+            boolean holes,
+            @Nullable String problem) {
+
+        /** The log can't be read now. */
+        public static Result unreadable(String problem) {
+            return new Result(null, 0, null, null, false, problem);
+        }
+    }
+
+    /** The checksum of a batch if it ends at {@link #from}, otherwise null. Only its header is needed. */
+    public @Nullable Integer checksumIfPrevious(ByteBuffer batches, int at) {
+        return BatchFormat.endOffsetAt(batches, at) == from ? batches.getInt(at + BatchFormat.CRC) : null;
+    }
+
+    /**
+     * Stores what was read from the log.
+     *
+     * @param batches whole batches, from position to limit, each with offsets between {@code from} and {@code to}; at
+     *     most {@link #OBJECT_BYTES}, or a single one
+     * @param exhausted whether the log has no further batches before {@code to}
+     * @param previous see {@link Result#previous}
+     */
+    public Result store(BackupStore store, ByteBuffer batches, boolean exhausted, @Nullable Integer previous)
+            throws IOException {
+        long end = from;
+        boolean holes = false;
+        @Nullable Integer tail = previous;
+        for (int at = batches.position(); at < batches.limit(); at += (int) BatchFormat.sizeAt(batches, at)) {
+            long base = batches.getLong(at);
+            tail = batches.getInt(at + BatchFormat.CRC);
+            var crc = new CRC32C();
+            crc.update(batches.slice(
+                    at + BatchFormat.ATTRIBUTES, (int) BatchFormat.sizeAt(batches, at) - BatchFormat.ATTRIBUTES));
+            if ((int) crc.getValue() != tail) {
+                return Result.unreadable("checksum mismatch at offset " + base);
+            }
+            holes |= base > end || batches.getInt(at + BatchFormat.COUNT) < BatchFormat.endOffsetAt(batches, at) - base;
+            end = BatchFormat.endOffsetAt(batches, at);
+        }
+        if (end > to) {
+            return Result.unreadable("the log was replaced: a batch spans offset " + to);
+        }
+        var object =
+                batches.hasRemaining() ? store.putRecords(partition, writer, sequence, from, end, 0, batches) : null;
+        return exhausted && end < to
+                ? new Result(object, to, null, previous, true, null)
+                : new Result(object, end, tail, previous, holes, null);
+    }
+}

@@ -1,0 +1,66 @@
+package io.takhin.daemon.backup;
+
+import io.takhin.common.admin.metrics.BackupProgress;
+import io.takhin.common.backup.FullCopy;
+import io.takhin.common.backup.write.Upload;
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A request between the backups of two nodes. The names of the types and their components are the wire format. */
+sealed interface BackupRequest {
+
+    /**
+     * Asks the leader of some data groups for one step of a {@link ConsistentCut}. The reply is
+     * {@link ConsistentCut.Offsets}.
+     */
+    record ReadOffsets(ConsistentCut.Part part, List<Integer> groups, long holdMs) implements BackupRequest {}
+
+    /** Asks the leader of a partition to store its next records. The reply is {@link Upload.Result}. */
+    record Store(FullCopy copy, Upload upload) implements BackupRequest {}
+
+    /**
+     * Asks the metadata leader about the restore points. The reply is {@link Progress}.
+     *
+     * @param ends whether the reply should have the end offsets of the newest one
+     */
+    record ReadProgress(boolean ends) implements BackupRequest {}
+
+    /**
+     * Asks the metadata leader for a restore point with records that are about to become unavailable. The reply is
+     * {@link Flushed}.
+     *
+     * @param reason for the manifest, such as "before deleting topic orders"
+     * @param topic their topic; null for all topics
+     * @param partition their partition; -1 for all
+     * @param before the offset after the last one; -1 for the end
+     * @param deletesTopic whether the topic itself is deleted
+     * @param waitMs for how long the sender waits
+     */
+    record Flush(String reason, @Nullable TopicId topic, int partition, long before, boolean deletesTopic, long waitMs)
+            implements BackupRequest {
+
+        /** The same request with another time to wait. */
+        Flush within(long ms) {
+            return new Flush(reason, topic, partition, before, deletesTopic, ms);
+        }
+    }
+
+    /**
+     * The state of the backup on the metadata leader.
+     *
+     * @param copy the full copy that it writes; null before it has begun
+     */
+    record Progress(BackupProgress progress, @Nullable FullCopy copy, List<End> ends) {}
+
+    /** The end offset of a partition in the newest restore point. */
+    record End(PartitionId partition, long offset) {}
+
+    /**
+     * The outcome of a {@link Flush}.
+     *
+     * @param problem why no restore point has the records; null if one has
+     */
+    record Flushed(@Nullable String problem) {}
+}

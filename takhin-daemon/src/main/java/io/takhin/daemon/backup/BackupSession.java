@@ -1,0 +1,329 @@
+package io.takhin.daemon.backup;
+
+import io.takhin.common.admin.metrics.BackupProgress;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.BackupSecret;
+import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.DamagedObjectException;
+import io.takhin.common.backup.FullCopy;
+import io.takhin.common.backup.Manifest;
+import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.Reports;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.Timeline;
+import io.takhin.common.backup.WriterMarker;
+import io.takhin.common.backup.write.BackupWriter;
+import io.takhin.common.backup.write.ClusterSource;
+import io.takhin.common.backup.write.GapLog;
+import io.takhin.common.backup.write.Upload;
+import io.takhin.common.store.ObjectStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One writer of the continuous backup: from the time at which a node leads the metadata until it no longer does, its
+ * key is replaced, or the store turns out not to be what the writer left. It has no threads of its own. One thread
+ * calls {@link #storeRestorePoint}, another may call {@link #maintain}, and any may read its state.
+ *
+ * <p>A writer first commits its id to the cluster's metadata, which returns the ids of the writers before it. These
+ * identify the cluster's own manifests in the store, so the store needs no locks or conditional requests. The writer
+ * continues the newest own manifest that has its key. It begins a new full copy if there is none, or if a writer from
+ * outside the cluster's history has used the same copy. A writer that has been deposed without knowing it does no harm:
+ * its restore points are true states of the same cluster, and no two writers store different content under one key.
+ */
+final class BackupSession {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupSession.class);
+
+    /** The metadata keeps this many writers, and as many again whose markers are known to be stored. */
+    private static final int WRITERS_KEPT = 8;
+
+    /** Expiry runs, and a new chain begins, this often in the retention time. */
+    private static final int EXPIRIES = 24;
+
+    private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
+    private static final int CHECK_INTERVALS_MIN = 10;
+    private static final Duration CHECK_INTERVAL_MAX = Duration.ofHours(6);
+    private static final int GAPS_SHOWN = 10;
+
+    private final Cluster cluster;
+    private final Settings settings;
+    private final BackupStore store;
+    private final String id;
+    private final Set<String> ancestry;
+    private final BackupWriter writer;
+    private final Repairs repairs = new Repairs();
+    private volatile Reports reports = new Reports(Set.of(), 0, List.of(), List.of());
+    private volatile List<Timeline> others = List.of();
+    private volatile boolean othersActive;
+    private volatile boolean ended;
+    private volatile long checkedMs;
+    private volatile long checkNanos;
+    private long expiryNanos;
+
+    /** The cluster, as its metadata leader sees it. */
+    interface Cluster extends ClusterSource {
+
+        String clusterId();
+
+        /** The ids of the recent writers in the metadata. Throws if this node no longer leads. */
+        Set<String> writers() throws IOException;
+
+        /** Adds a writer to the metadata and removes others; returns those that it has afterwards. */
+        Set<String> register(String writer, List<String> forgotten) throws IOException;
+
+        /** Like {@link #upload}, but by this node. */
+        Upload.Result uploadHere(BackupStore store, Upload upload) throws IOException;
+    }
+
+    /**
+     * What a session needs besides the cluster.
+     *
+     * @param threads for parallel requests
+     * @param nanos a monotonic clock
+     * @param gaps outlives the session, because topics can be deleted while none can be opened
+     */
+    record Settings(
+            ObjectStore store,
+            Optional<BackupSecret> secret,
+            Duration interval,
+            Duration retention,
+            String origin,
+            Executor threads,
+            InstantSource clock,
+            LongSupplier nanos,
+            RandomGenerator random,
+            GapLog gaps) {}
+
+    /** Becomes the cluster's writer. */
+    BackupSession(Cluster cluster, Settings settings) throws IOException {
+        this.cluster = cluster;
+        this.settings = settings;
+        var catalog = Catalog.read(settings.store, cluster.clusterId());
+        var known = new TreeSet<>(cluster.writers());
+        this.id = WriterMarker.idAfter(
+                Stream.concat(known.stream(), catalog.writers().stream()).toList(), settings.random);
+        var registered = cluster.register(id, forgotten(known, catalog));
+        requireNewest(registered);
+        this.ancestry = catalog.ancestry(registered);
+
+        var reader = reader(catalog);
+        var manifests = usable(catalog);
+        var progress = reader.newest(manifests, _ -> true);
+        var newest = progress.isEmpty() || progress.get().key().complete()
+                ? progress
+                : reader.newest(manifests, point -> point.key().complete());
+        var copy = progress.map(point -> point.key().copy())
+                .orElseGet(() -> new FullCopy(cluster.clusterId(), id, FullCopy.keyId(settings.secret)));
+        this.store = new BackupStore(settings.store, copy, settings.secret);
+        var earlier =
+                registered.stream().filter(other -> !other.equals(id)).sorted().toList();
+        store.putMarker(new WriterMarker(Manifest.VERSION, id, earlier, settings.origin, true));
+        if (progress.isEmpty()) {
+            LOG.atInfo().addKeyValue("directory", copy.prefix()).log("the backup begins a full copy");
+        }
+        this.writer = new BackupWriter(
+                store,
+                id,
+                cluster,
+                progress,
+                newest,
+                new BackupWriter.Options(
+                        settings.threads,
+                        settings.interval.multipliedBy(2),
+                        settings.retention.dividedBy(EXPIRIES),
+                        settings.clock,
+                        settings.nanos,
+                        settings.gaps,
+                        this::readReports));
+        this.checkNanos = settings.nanos.getAsLong();
+        this.expiryNanos = checkNanos;
+    }
+
+    private static List<String> forgotten(NavigableSet<String> known, Catalog catalog) {
+        var forgotten = new TreeSet<>(known);
+        known.reversed().stream().limit(WRITERS_KEPT).forEach(forgotten::remove);
+        known.reversed().stream()
+                .filter(catalog.markers()::containsKey)
+                .limit(WRITERS_KEPT)
+                .forEach(forgotten::remove);
+        return List.copyOf(forgotten);
+    }
+
+    /** The manifests of the copy to continue: the newest own one with this key, unless others have written to it. */
+    private List<ManifestKey> usable(Catalog catalog) {
+        var own = catalog.of(ancestry);
+        var keyId = FullCopy.keyId(settings.secret);
+        return own.reversed().stream()
+                .map(ManifestKey::copy)
+                .filter(copy -> copy.keyId().equals(keyId))
+                .findFirst()
+                .filter(copy -> ancestry.containsAll(catalog.copies().getOrDefault(copy, Set.of())))
+                .map(copy -> own.stream().filter(key -> key.copy().equals(copy)).toList())
+                .orElse(List.of());
+    }
+
+    private BackupReader reader(Catalog catalog) {
+        return new BackupReader(
+                settings.store, catalog, settings.secret.stream().toList(), settings.threads);
+    }
+
+    /** Ids have to sort in the order of their writers, which two leaders that register at once can violate. */
+    private void requireNewest(Set<String> writers) throws IOException {
+        if (!writers.contains(id) || !Collections.max(writers).equals(id)) {
+            throw end("another node has taken over the backup");
+        }
+    }
+
+    private IOException end(String reason) {
+        ended = true;
+        return new IOException(reason);
+    }
+
+    /** Throws, and ends the session, if the store has lost its marker or another writer has followed. */
+    void probe() throws IOException {
+        requireNewest(cluster.writers());
+        try {
+            store.marker(id);
+        } catch (DamagedObjectException e) {
+            throw end("the store has lost objects of the backup; they are stored again");
+        }
+    }
+
+    private void readReports() throws IOException {
+        probe();
+        reports = Reports.list(settings.store, store.copy());
+        if (!ancestry.containsAll(reports.writers())) {
+            throw end("another cluster with the same id writes to the backup; a new full copy begins");
+        }
+    }
+
+    /** Whether the session can't continue, so that a new one has to be opened. */
+    boolean isEnded() {
+        return ended;
+    }
+
+    FullCopy copy() {
+        return store.copy();
+    }
+
+    BackupWriter writer() {
+        return writer;
+    }
+
+    /** Stores a restore point that depends on nothing that is known to be damaged. */
+    RestorePoint storeRestorePoint(String reason) throws IOException {
+        var handled = repairs.apply(writer);
+        var point = writer.storeRestorePoint(reason);
+        repairs.stored(handled);
+        return point;
+    }
+
+    /** The newest restore point, unless it is known to be damaged. */
+    Optional<RestorePoint> newest() {
+        return ended || repairs.problem().isPresent() ? Optional.empty() : writer.newest();
+    }
+
+    /** What is wrong with the objects in the store. */
+    Repairs repairs() {
+        return repairs;
+    }
+
+    /** Whether {@link #maintain} has something to do. */
+    boolean isMaintenanceDue() {
+        return writer.newest().isPresent()
+                && !repairs.isPending()
+                && (settings.nanos.getAsLong() - checkNanos >= 0
+                        || !reports.damageReports().isEmpty());
+    }
+
+    /**
+     * Checks the store against the newest restore point and repairs it. If all is well, deletes what has expired. The
+     * next check follows after as many intervals as this one needed listings, so checks at most double the requests of
+     * an idle backup. After a failure it stays due.
+     */
+    void maintain() throws IOException {
+        var point = writer.newest().orElseThrow();
+        var reported = reports;
+        var reader = reader(Catalog.read(settings.store, cluster.clusterId()));
+        // With the writers after this one, in case that it has been deposed.
+        var own = new HashSet<>(ancestry);
+        own.addAll(cluster.writers());
+        findOtherTimelines(reader.catalog(), own);
+        new StoreCheck(reader, cluster, repairs, settings.random).run(point, reported.damagedKeys(store));
+        if (!repairs.isPending()) {
+            checkedMs = settings.clock.millis();
+            if (settings.nanos.getAsLong() - expiryNanos >= 0) {
+                new Expiry(reader, ancestry, store.copy()).run(settings.retention, settings.interval);
+                expiryNanos = settings.nanos.getAsLong() + expiryInterval().toNanos();
+            }
+        }
+        reports = new Reports(reported.writers(), reports.rehearsedMs(), List.of(), List.of());
+        settings.store.delete(Stream.concat(reported.damageReports().stream(), reported.outdated().stream())
+                .toList());
+        long intervals =
+                othersActive || repairs.isPending() ? 0 : point.partitions().size();
+        var pause = settings.interval.multipliedBy(Math.max(CHECK_INTERVALS_MIN, intervals));
+        checkNanos = settings.nanos.getAsLong() + Math.min(pause.toNanos(), CHECK_INTERVAL_MAX.toNanos());
+    }
+
+    private Duration expiryInterval() {
+        return Collections.min(List.of(EXPIRY_INTERVAL_MAX, settings.retention.dividedBy(EXPIRIES)));
+    }
+
+    private void findOtherTimelines(Catalog catalog, Set<String> own) {
+        others = catalog.timelines().stream()
+                .filter(timeline -> !own.contains(timeline.id()) && catalog.isContinuous(timeline.id()))
+                .toList();
+        long sinceMs = settings.clock.millis()
+                - settings.interval.multipliedBy(CHECK_INTERVALS_MIN).toMillis();
+        othersActive = others.stream()
+                .anyMatch(timeline -> timeline.manifests().getLast().timeMs() > sinceMs);
+    }
+
+    /** Names another cluster that has recently written to this backup. */
+    Optional<String> rival() {
+        return others.stream()
+                .filter(_ -> othersActive)
+                .findFirst()
+                .map(other -> "a copy of this cluster (" + other.origin() + ") writes to the same backup as timeline "
+                        + other.id() + ": stop it or unset its backup.url; this cluster's timeline is " + id);
+    }
+
+    /** The state of the backup, as far as this writer has observed it. */
+    BackupProgress progress(int node) {
+        long nowMs = settings.clock.millis();
+        var point = newest();
+        var gaps = writer.newest().stream()
+                .flatMap(known -> known.gaps().stream())
+                .filter(gap -> nowMs - gap.untilMs() < settings.retention.toMillis())
+                .toList();
+        return new BackupProgress(
+                node,
+                id,
+                store.copy().keyId(),
+                point.map(known -> known.key().timeMs()).orElse(0L),
+                // A point from the future, by a wrong clock, must not count as current.
+                point.map(known -> Math.abs(nowMs - known.facts().startedMs())).orElse(-1L),
+                writer.pendingBytes(),
+                checkedMs,
+                reports.rehearsedMs(),
+                others.size(),
+                gaps.subList(Math.max(0, gaps.size() - GAPS_SHOWN), gaps.size()));
+    }
+}

@@ -1,0 +1,352 @@
+package io.takhin.daemon.backup;
+
+import io.takhin.common.admin.metrics.BackupMetrics;
+import io.takhin.common.admin.metrics.BackupProgress;
+import io.takhin.common.backup.FullCopy;
+import io.takhin.common.backup.Tasks;
+import io.takhin.common.backup.write.GapLog;
+import io.takhin.common.backup.write.Upload;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.port.Backend;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The continuous backup on one node. Its thread runs a {@link BackupSession} while the node leads the metadata, with a
+ * second thread for checks and expiry. On the other nodes it asks the leader about the restore points, and checks that
+ * this node could take over. A store that does not answer blocks only these threads; the status is derived from times,
+ * so it does not depend on them.
+ */
+final class ContinuousBackup implements AutoCloseable {
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
+    private static final Duration FLUSH_BACKOFF = Duration.ofMillis(200);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How long a new writer waits for its check of the store before it reports the restore point that it has found. */
+    private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Health reports a failure after three intervals, within these bounds. */
+    private static final Duration TOLERANCE_MIN = Duration.ofSeconds(5);
+
+    private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
+    private static final int THREADS = 16;
+
+    private final BackupOptions options;
+    private final Backend backend;
+    private final BackupPeers peers;
+    private final MeteredStore store;
+    private final Uploader uploader;
+    private final LeadingCluster cluster;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Semaphore wakeUp = new Semaphore(0);
+    private final Flushes flushes;
+    private final boolean encrypted;
+    private final Trouble storing = new Trouble("the backup can't be stored");
+    private final Trouble maintaining = new Trouble("the backup can't be checked or expired");
+    private final ExecutorService threads = Tasks.pool("takhin-backup", THREADS);
+    private final ExecutorService checks = Tasks.pool("takhin-backup-check", 1);
+    private final Thread owner =
+            Thread.ofPlatform().daemon().name("takhin-backup").unstarted(this::run);
+
+    /** Null unless this node leads the metadata. */
+    private volatile @Nullable BackupSession session;
+
+    private volatile long sessionNanos;
+    private volatile GapLog gaps = new GapLog();
+    private volatile Reported reported = new Reported(BackupProgress.NONE, Map.of(), System.nanoTime());
+
+    private Future<?> maintenance = CompletableFuture.completedFuture(null);
+    private long maintenanceNanos = System.nanoTime();
+    private long pointNanos = System.nanoTime();
+    private long probeNanos = System.nanoTime();
+
+    /** What the metadata leader reported at a time, with the end offsets of its newest restore point if wanted. */
+    private record Reported(BackupProgress progress, Map<PartitionId, Long> ends, long nanos) {}
+
+    ContinuousBackup(BackupOptions options, ClusterOffsets offsets, LocalLogs logs) {
+        this.options = options;
+        this.backend = offsets.backend();
+        this.peers = offsets.peers();
+        this.store = new MeteredStore(options.store());
+        this.uploader = new Uploader(logs, store, options);
+        this.cluster = new LeadingCluster(offsets, uploader, options.bytesPerSecond(), closing);
+        this.flushes = new Flushes(backend, logs, wakeUp::release);
+        this.encrypted = options.secret().get().isPresent();
+    }
+
+    void start() {
+        owner.start();
+    }
+
+    private void run() {
+        var backoff = TICK;
+        try {
+            while (closing.getCount() > 0) {
+                long pauseNanos;
+                try {
+                    pauseNanos = Math.min(TICK.toNanos(), cluster.leads() ? lead() : follow());
+                    storing.works();
+                    backoff = TICK;
+                } catch (IOException | RuntimeException e) {
+                    storing.fails(e, store.failingSinceNanos());
+                    pauseNanos = (flushes.isWanted() ? FLUSH_BACKOFF : backoff).toNanos();
+                    backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX, options.interval()));
+                }
+                if (wakeUp.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
+                    wakeUp.drainPermits();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Does what is due on the metadata leader; returns the time until the next restore point, in ns. */
+    private long lead() throws IOException {
+        var current = currentSession();
+        long nowNanos = System.nanoTime();
+        if (nowNanos - pointNanos >= 0
+                || flushes.isWanted()
+                || current.repairs().isPending()) {
+            pointNanos = nowNanos;
+            flushes.serve(current::storeRestorePoint);
+            pointNanos = nowNanos + options.interval().toNanos();
+        } else if (nowNanos - probeNanos >= 0) {
+            current.probe();
+            if (current.writer().isBusy()) {
+                current.writer().storeFullObjects();
+            }
+            probeNanos = nowNanos + (current.writer().isBusy() ? TICK : PROBE_INTERVAL).toNanos();
+        }
+        if (flushes.takeDeletion() && pointNanos - System.nanoTime() > TICK.toNanos()) {
+            // Only this writer knows that the deletion left no gap, so the next manifest has to follow soon.
+            pointNanos = System.nanoTime() + TICK.toNanos();
+        }
+        maintainIfDue(current);
+        return pointNanos - System.nanoTime();
+    }
+
+    private BackupSession currentSession() throws IOException {
+        var secret = options.secret().get();
+        var keyId = FullCopy.keyId(secret);
+        var current = session;
+        if (current != null && !current.isEnded() && current.copy().keyId().equals(keyId)) {
+            return current;
+        }
+        if (current != null) {
+            // Its restore points are lost, or need a key that the operator has replaced.
+            reported = new Reported(BackupProgress.NONE, Map.of(), System.nanoTime());
+            session = null;
+        }
+        var opened = new BackupSession(
+                cluster,
+                new BackupSession.Settings(
+                        store,
+                        secret,
+                        options.interval(),
+                        options.retention(),
+                        options.origin(),
+                        threads,
+                        InstantSource.system(),
+                        System::nanoTime,
+                        new SecureRandom(),
+                        gaps));
+        sessionNanos = System.nanoTime();
+        pointNanos = sessionNanos;
+        maintenanceNanos = sessionNanos;
+        maintainIfDue(opened);
+        try {
+            BackupPeers.await(maintenance, sessionNanos + (flushes.isWanted() ? 0 : FIRST_CHECK_TIMEOUT.toNanos()));
+        } catch (IOException e) {
+            // A large backup is checked while the next restore points are stored.
+        }
+        session = opened;
+        return opened;
+    }
+
+    private void maintainIfDue(BackupSession current) {
+        if (maintenance.isDone() && System.nanoTime() - maintenanceNanos >= 0 && current.isMaintenanceDue()) {
+            maintenanceNanos = System.nanoTime() + Math.min(options.interval().toNanos(), BACKOFF_MAX.toNanos());
+            maintenance = checks.submit(() -> {
+                try {
+                    current.maintain();
+                    maintaining.works();
+                } catch (IOException | RuntimeException e) {
+                    maintaining.fails(e, System.nanoTime());
+                }
+            });
+        }
+    }
+
+    /** Does what is due on another node; returns the time until the next request to the leader, in ns. */
+    private long follow() throws IOException {
+        var led = session;
+        if (led != null) {
+            reported = new Reported(progress(), Map.of(), System.nanoTime());
+            session = null;
+            gaps = new GapLog();
+        }
+        maintaining.works();
+        flushes.refuse();
+        long nowNanos = System.nanoTime();
+        if (nowNanos - probeNanos >= 0) {
+            int leader = peers.coordinator();
+            BackupRequest.Progress reply;
+            try {
+                var request = new BackupRequest.ReadProgress(options.keepsRecords());
+                reply = BackupPeers.await(
+                        peers.call(leader, request, BackupRequest.Progress.class), nowNanos + PROBE_INTERVAL.toNanos());
+            } catch (IOException e) {
+                throw new IOException(
+                        "node " + leader + " leads the metadata, but reports no backup: does it have backup.url?", e);
+            }
+            var ends = reply.ends().stream()
+                    .collect(Collectors.toMap(BackupRequest.End::partition, BackupRequest.End::offset));
+            reported = new Reported(reply.progress(), ends, nowNanos);
+
+            if (reply.copy() != null) {
+                uploader.check(reply.copy(), reply.progress().writer());
+            }
+            probeNanos = nowNanos + Math.min(options.interval().toNanos(), PROBE_INTERVAL.toNanos());
+        }
+        return probeNanos - System.nanoTime();
+    }
+
+    /** Answers the metadata leader's request to store records. */
+    CompletableFuture<Upload.Result> store(BackupRequest.Store request) {
+        return uploader.store(request);
+    }
+
+    /** Answers another node's request for the state of the backup. */
+    BackupRequest.Progress report(BackupRequest.ReadProgress request) {
+        var current = session;
+        if (current == null || current.isEnded()) {
+            return new BackupRequest.Progress(progress(), null, List.of());
+        }
+        var ends = current.newest().filter(_ -> request.ends()).stream()
+                .flatMap(point -> point.partitions().entrySet().stream())
+                .map(each ->
+                        new BackupRequest.End(each.getKey(), each.getValue().end()))
+                .toList();
+        return new BackupRequest.Progress(current.progress(backend.cluster().nodeId()), current.copy(), ends);
+    }
+
+    /** Answers a request for a restore point; blocks for at most the time in it. */
+    BackupRequest.Flushed flush(BackupRequest.Flush request) throws IOException {
+        if (!cluster.leads()) {
+            throw new IOException("the node does not lead the metadata");
+        }
+        var newest = Optional.ofNullable(session).flatMap(BackupSession::newest);
+        // A store that has been failing for longer than the caller would wait is not waited for.
+        return flushes.flush(request, newest, gaps, failure(Duration.ofMillis(request.waitMs()), List.of(storing)));
+    }
+
+    /** The offset before which the newest restore point has the records of a partition; 0 if that is unknown. */
+    long storedEnd(PartitionId partition) {
+        var current = session;
+        return current == null
+                ? reported.ends.getOrDefault(partition, 0L)
+                : current.newest()
+                        .map(point -> point.partition(partition).end())
+                        .orElse(0L);
+    }
+
+    private BackupProgress progress() {
+        var current = session;
+        var last = reported;
+        return current != null
+                ? current.progress(backend.cluster().nodeId())
+                : last.progress.after(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.nanos));
+    }
+
+    /** The state of the backup. Unlike {@link #problem}, it shows a failure at once. */
+    BackupMetrics metrics() {
+        var totals = store.totals();
+        var progress = progress();
+        return new BackupMetrics(
+                options.url(),
+                encrypted,
+                progress.restorePointMs(),
+                progress.pendingBytes(),
+                totals.bytes(),
+                totals.bytesPerSecond(),
+                totals.requests(),
+                totals.errors(),
+                problem(Duration.ZERO).orElse(null),
+                progress);
+    }
+
+    /** What the health reports: a store that has refused or not answered for a while, or a damaged backup. */
+    Optional<String> problem() {
+        return problem(tolerance());
+    }
+
+    private Duration tolerance() {
+        return Duration.ofNanos(
+                Math.clamp(3 * options.interval().toNanos(), TOLERANCE_MIN.toNanos(), TOLERANCE_MAX.toNanos()));
+    }
+
+    private Optional<String> problem(Duration tolerance) {
+        var current = Optional.ofNullable(session);
+        return failure(tolerance, List.of(storing, maintaining))
+                .or(() -> current.flatMap(known -> known.repairs().problem()))
+                .or(() -> current.flatMap(BackupSession::rival))
+                .or(() -> current.flatMap(_ -> lag()));
+    }
+
+    private Optional<String> failure(Duration tolerance, List<Trouble> tasks) {
+        var unanswered = store.unanswered();
+        return tasks.stream()
+                .flatMap(task -> task.failure().stream())
+                .filter(failure -> System.nanoTime() - failure.sinceNanos() >= tolerance.toNanos())
+                .map(Trouble.Failure::reason)
+                .findFirst()
+                .or(() -> Optional.of("the backup can't be stored: " + options.url() + " has not answered for "
+                                + unanswered.toSeconds() + " s")
+                        .filter(_ -> unanswered.compareTo(tolerance()) >= 0));
+    }
+
+    private Optional<String> lag() {
+        long ageMs = progress().ageMs();
+        long lagMs = Math.min(ageMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sessionNanos));
+        return lagMs > 2 * options.interval().toMillis() + TOLERANCE_MAX.toMillis()
+                ? Optional.of("the backup does not keep up: its newest restore point is "
+                        + TimeUnit.MILLISECONDS.toMinutes(ageMs) + " minutes old")
+                : Optional.empty();
+    }
+
+    /** Stops within a few seconds. */
+    @Override
+    public void close() {
+        closing.countDown();
+        wakeUp.release();
+        try {
+            // Without an interrupt, which would close files that others read.
+            var _ = owner.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        flushes.refuse();
+        uploader.close();
+        threads.shutdown();
+        checks.shutdown();
+        store.close();
+    }
+}

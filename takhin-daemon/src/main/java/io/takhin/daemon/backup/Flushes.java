@@ -1,0 +1,171 @@
+package io.takhin.daemon.backup;
+
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.write.GapLog;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.port.Backend;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests for a restore point out of turn, on the metadata leader. All that arrive while one is being stored share
+ * the next one. Thread-safe.
+ */
+final class Flushes {
+
+    private static final int REASONS_MAX = 3;
+
+    private final Backend backend;
+    private final LocalLogs logs;
+    private final Runnable wakeUp;
+    private final AtomicBoolean deletion = new AtomicBoolean();
+
+    /** The requests that the next restore point will answer; null if there are none. Guarded by this. */
+    private @Nullable Waiting waiting;
+
+    private static final class Waiting {
+        final Set<String> reasons = new LinkedHashSet<>();
+        final CompletableFuture<Void> stored = new CompletableFuture<>();
+        long deadlineNanos = System.nanoTime();
+    }
+
+    /** Stores a restore point with a reason. */
+    @FunctionalInterface
+    interface Store {
+        RestorePoint run(String reason) throws IOException;
+    }
+
+    /** Takes the action that makes the writer's thread call {@link #serve}. */
+    Flushes(Backend backend, LocalLogs logs, Runnable wakeUp) {
+        this.backend = backend;
+        this.logs = logs;
+        this.wakeUp = wakeUp;
+    }
+
+    /**
+     * Waits until a restore point has the records of a request.
+     *
+     * @param newest the newest restore point, which may have them already
+     * @param failure why waiting is futile
+     * @throws IOException if this node has ceased to write the backup
+     */
+    BackupRequest.Flushed flush(
+            BackupRequest.Flush request, Optional<RestorePoint> newest, GapLog gaps, Optional<String> failure)
+            throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.waitMs());
+        var topic = Optional.ofNullable(request.topic()).flatMap(backend.metadata()::topic);
+        var deleted = topic.filter(_ -> request.deletesTopic());
+        deleted.ifPresent(known -> gaps.deleting(known.id(), known.name()));
+        if (topic.isEmpty() || newest.isEmpty() || !covers(newest.get(), topic.get(), request, deadline)) {
+            if (failure.isPresent()) {
+                return new BackupRequest.Flushed(failure.get());
+            }
+            var stored = join(request.reason(), deadline);
+            wakeUp.run();
+            try {
+                BackupPeers.await(stored, deadline);
+            } catch (IOException e) {
+                if (stored.isCompletedExceptionally()) {
+                    throw e;
+                }
+                return new BackupRequest.Flushed("timed out after " + request.waitMs() + " ms waiting for the backup");
+            }
+        }
+        deleted.ifPresent(known -> {
+            gaps.covered(known.id(), System.nanoTime());
+            deletion.set(true);
+        });
+        return new BackupRequest.Flushed(null);
+    }
+
+    private boolean covers(RestorePoint point, TopicState topic, BackupRequest.Flush request, long deadline) {
+        if (request.before() >= 0) {
+            return request.before()
+                    <= point.partition(topic.partition(request.partition())).end();
+        }
+        var ends = topic.partitions()
+                .filter(id -> request.partition() < 0 || id.partition() == request.partition())
+                .collect(Collectors.toMap(id -> id, logs::end));
+        try {
+            for (var end : ends.entrySet()) {
+                if (BackupPeers.done(end.getValue(), deadline).offset()
+                        != point.partition(end.getKey()).end()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private synchronized CompletableFuture<Void> join(String reason, long deadlineNanos) {
+        if (waiting == null) {
+            waiting = new Waiting();
+        }
+        if (waiting.reasons.size() < REASONS_MAX) {
+            waiting.reasons.add(reason);
+        }
+        if (deadlineNanos - waiting.deadlineNanos > 0) {
+            waiting.deadlineNanos = deadlineNanos;
+        }
+        return waiting.stored;
+    }
+
+    /** Whether the deletion of a topic has been let through since the last call. */
+    boolean takeDeletion() {
+        return deletion.getAndSet(false);
+    }
+
+    /** Whether somebody is waiting for a restore point. */
+    synchronized boolean isWanted() {
+        if (waiting != null && System.nanoTime() - waiting.deadlineNanos > 0) {
+            waiting = null;
+        }
+        return waiting != null;
+    }
+
+    private synchronized @Nullable Waiting take() {
+        var taken = isWanted() ? waiting : null;
+        waiting = null;
+        return taken;
+    }
+
+    /** Stores a restore point, and answers the requests that came before. After a failure they keep waiting. */
+    void serve(Store store) throws IOException {
+        var taken = take();
+        if (taken == null) {
+            store.run("");
+            return;
+        }
+        try {
+            store.run(String.join(", ", taken.reasons));
+            taken.stored.complete(null);
+        } finally {
+            if (!taken.stored.isDone()) {
+                for (var reason : taken.reasons) {
+                    var _ = join(reason, taken.deadlineNanos).whenComplete((_, failure) -> {
+                        var _ = failure == null
+                                ? taken.stored.complete(null)
+                                : taken.stored.completeExceptionally(failure);
+                    });
+                }
+            }
+        }
+    }
+
+    /** Fails the requests, so that their senders turn to the next leader. */
+    void refuse() {
+        var taken = take();
+        if (taken != null) {
+            taken.stored.completeExceptionally(new IOException("the node does not lead the metadata"));
+        }
+    }
+}

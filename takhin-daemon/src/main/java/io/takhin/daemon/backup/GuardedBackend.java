@@ -1,0 +1,337 @@
+package io.takhin.daemon.backup;
+
+import io.takhin.common.admin.metrics.RaftGroup;
+import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.write.GapLog;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.Reassignment;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.security.SecurityChange;
+import io.takhin.daemon.core.security.SecurityState;
+import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.ClusterAdmin;
+import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ConfigChange;
+import io.takhin.daemon.port.NewPartitions;
+import io.takhin.daemon.port.NewTopic;
+import io.takhin.daemon.port.PeerLink;
+import io.takhin.daemon.port.ProducerIdBlock;
+import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.AppendRequest;
+import io.takhin.daemon.port.log.OfflineReplica;
+import io.takhin.daemon.port.log.OffsetAt;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.port.log.PartitionLeader;
+import io.takhin.daemon.port.log.PartitionReplicas;
+import io.takhin.daemon.port.log.PartitionStatus;
+import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReadResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A backend with the two guarantees that backups need from every port. Writes of the transaction coordinator pass the
+ * {@link AppendGate} of a {@link ConsistentCut}. A request that deletes records, or shortens their retention, first
+ * waits for a restore point that has them, for a limited time. Everything else is forwarded. Thread-safe.
+ */
+final class GuardedBackend implements Backend {
+
+    private final Backend backend;
+    private final AppendGate transactions;
+    private final @Nullable Function<BackupRequest.Flush, CompletableFuture<Void>> flush;
+    private final Duration flushTimeout;
+    private final InFlight clientAppends = new InFlight();
+    private volatile boolean stopping;
+
+    /**
+     * Wraps a backend.
+     *
+     * @param flush completes when there is a restore point or its time is up; null without a continuous backup
+     */
+    GuardedBackend(
+            Backend backend,
+            AppendGate transactions,
+            @Nullable Function<BackupRequest.Flush, CompletableFuture<Void>> flush,
+            Duration flushTimeout) {
+        this.backend = backend;
+        this.transactions = transactions;
+        this.flush = flush;
+        this.flushTimeout = flushTimeout;
+    }
+
+    /** Refuses further records of clients; completes when the earlier ones have been answered. */
+    CompletableFuture<Void> stopClientAppends() {
+        stopping = true;
+        return clientAppends.drained();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Appended>> append(PartitionId partition, AppendRequest request) {
+        if (request.origin() != AppendOrigin.CLIENT) {
+            return backend.metadata()
+                                    .topic(partition.topicId())
+                                    .map(ConsistentCut.Part::of)
+                                    .orElse(null)
+                            == ConsistentCut.Part.TRANSACTIONS
+                    ? transactions.pass(() -> backend.append(partition, request))
+                    : backend.append(partition, request);
+        }
+        if (flush == null) {
+            return backend.append(partition, request);
+        }
+        return stopping
+                ? CompletableFuture.completedFuture(Outcome.reject(Rejection.Reason.NOT_READY, "the node is stopping"))
+                : clientAppends.track(backend.append(partition, request));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options) {
+        var request = worthKeeping(backend.metadata().topic(topic))
+                .map(known -> new BackupRequest.Flush(GapLog.beforeDeleting(topic), known.id(), -1, -1, true, 0));
+        return after(request, options, rest -> backend.delete(topic, rest));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Long>> trim(PartitionId partition, long beforeOffset, ChangeOptions options) {
+        var request = worthKeeping(backend.metadata().topic(partition.topicId()))
+                .map(known -> new BackupRequest.Flush(
+                        "before trimming topic " + known.name(),
+                        known.id(),
+                        partition.partition(),
+                        beforeOffset,
+                        false,
+                        0));
+        return after(request, options, rest -> backend.trim(partition, beforeOffset, rest));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> alterConfigs(
+            String topic, ConfigChange change, ChangeOptions options) {
+        var request = worthKeeping(backend.metadata().topic(topic))
+                .filter(_ -> changesRetention(change))
+                .map(known -> new BackupRequest.Flush(
+                        "before changing the retention of topic " + topic, known.id(), -1, -1, false, 0));
+        return after(request, options, rest -> backend.alterConfigs(topic, change, rest));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> alterNodeConfigs(
+            String node, ConfigChange change, ChangeOptions options) {
+        var request = Optional.of(
+                        new BackupRequest.Flush("before changing the default retention", null, -1, -1, false, 0))
+                .filter(_ -> changesRetention(change));
+        return after(request, options, rest -> backend.alterNodeConfigs(node, change, rest));
+    }
+
+    private static Optional<TopicState> worthKeeping(Optional<TopicState> topic) {
+        return topic.filter(known -> !Gap.isExpectedIn(known.name()));
+    }
+
+    private static boolean changesRetention(ConfigChange change) {
+        return Stream.concat(change.set().keySet().stream(), change.remove().stream())
+                .anyMatch(name -> name.contains("retention.") || name.endsWith("cleanup.policy"));
+    }
+
+    /** Makes a change after a restore point, which gets at most half of the caller's time. */
+    private <T> CompletableFuture<T> after(
+            Optional<BackupRequest.Flush> request,
+            ChangeOptions options,
+            Function<ChangeOptions, CompletableFuture<T>> change) {
+        if (flush == null || request.isEmpty() || options.dryRun()) {
+            return change.apply(options);
+        }
+        long startNanos = System.nanoTime();
+        return flush.apply(request.get()
+                        .within(Math.min(
+                                flushTimeout.toMillis(), options.timeout().toMillis() / 2)))
+                .thenCompose(_ -> change.apply(
+                        new ChangeOptions(false, options.timeout().minusNanos(System.nanoTime() - startNanos))));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ReadResult>> read(PartitionId partition, ReadRequest request) {
+        return backend.read(partition, request);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<OffsetAt>> offsetAt(PartitionId partition, OffsetQuery query) {
+        return backend.offsetAt(partition, query);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<List<ActiveProducer>>> producers(PartitionId partition) {
+        return backend.producers(partition);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<List<ActiveProducer>>> transactionalProducers(PartitionId partition) {
+        return backend.transactionalProducers(partition);
+    }
+
+    @Override
+    public Outcome<PartitionStatus> status(PartitionId partition) {
+        return backend.status(partition);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<PartitionStatus>> fetchStatus(PartitionId partition) {
+        return backend.fetchStatus(partition);
+    }
+
+    @Override
+    public long sizeBytes(PartitionId partition) {
+        return backend.sizeBytes(partition);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Long>> sizesElsewhere() {
+        return backend.sizesElsewhere();
+    }
+
+    @Override
+    public Outcome<PartitionLeader> leader(PartitionId partition) {
+        return backend.leader(partition);
+    }
+
+    @Override
+    public Outcome<PartitionReplicas> replicas(PartitionId partition) {
+        return backend.replicas(partition);
+    }
+
+    @Override
+    public CompletableFuture<Void> elected() {
+        return backend.elected();
+    }
+
+    @Override
+    public Subscription onAppend(PartitionId partition, Runnable signal) {
+        return backend.onAppend(partition, signal);
+    }
+
+    @Override
+    public Subscription onLeadership(Consumer<PartitionId> listener) {
+        return backend.onLeadership(listener);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> createTopic(NewTopic topic, ChangeOptions options) {
+        return backend.createTopic(topic, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> addPartitions(
+            String topic, NewPartitions wanted, ChangeOptions options) {
+        return backend.addPartitions(topic, wanted, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> addPartitions(String topic, int total, ChangeOptions options) {
+        return backend.addPartitions(topic, total, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> reassign(int group, Reassignment wanted, ChangeOptions options) {
+        return backend.reassign(group, wanted, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions options) {
+        return backend.changeSecurity(change, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ProducerIdBlock>> allocateProducerIds(int count) {
+        return backend.allocateProducerIds(count);
+    }
+
+    @Override
+    public MetadataImage metadata() {
+        return backend.metadata();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<MetadataImage>> refresh(Duration timeout) {
+        return backend.refresh(timeout);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> topic(String name, Duration timeout) {
+        return backend.topic(name, timeout);
+    }
+
+    @Override
+    public Subscription onMetadata(Consumer<MetadataImage> listener) {
+        return backend.onMetadata(listener);
+    }
+
+    @Override
+    public ClusterView cluster() {
+        return backend.cluster();
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmMembers() {
+        return backend.confirmMembers();
+    }
+
+    @Override
+    public Subscription onCluster(Runnable listener) {
+        return backend.onCluster(listener);
+    }
+
+    @Override
+    public List<RaftGroup> raftGroups() {
+        return backend.raftGroups();
+    }
+
+    @Override
+    public List<OfflineReplica> offlineReplicas() {
+        return backend.offlineReplicas();
+    }
+
+    @Override
+    public boolean isIsolated() {
+        return backend.isIsolated();
+    }
+
+    @Override
+    public Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
+        return backend.commitEmptyEntries(timeout);
+    }
+
+    @Override
+    public PeerLink peers() {
+        return backend.peers();
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return backend.admin();
+    }
+
+    @Override
+    public void handOver() {
+        backend.handOver();
+    }
+
+    @Override
+    public void close() {
+        backend.close();
+    }
+}

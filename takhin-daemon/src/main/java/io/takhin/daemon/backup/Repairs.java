@@ -1,0 +1,88 @@
+package io.takhin.daemon.backup;
+
+import io.takhin.common.backup.write.BackupWriter;
+import io.takhin.common.model.PartitionId;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The damage that a {@link StoreCheck} has found, from then until it is repaired or a restore point no longer depends
+ * on it. The thread of the check adds to it, and the writer's thread takes from it. Thread-safe.
+ */
+final class Repairs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+
+    private final Set<PartitionId> partitions = new HashSet<>();
+    private boolean chain;
+    private @Nullable String problem;
+    private boolean checking;
+
+    /** Count the requests for a restore point without the damage: all, those that the writer has, and those done. */
+    private long requested;
+
+    private long stored;
+
+    /** A check has found damage, and is about to store objects again. */
+    synchronized void found(String damage) {
+        LOG.atWarn().addKeyValue("reason", damage).log("the store has lost objects of the backup; storing them again");
+        problem = "the newest restore point is damaged, and is being repaired: " + damage;
+        checking = true;
+    }
+
+    /** An object can't be stored again, because the log no longer has the same records. */
+    synchronized void copyAgain(PartitionId partition) {
+        partitions.add(partition);
+        requested++;
+    }
+
+    /** A manifest of the current chain is lost. */
+    synchronized void restartChain() {
+        chain = true;
+        requested++;
+    }
+
+    /** A check has ended, and has either repaired what it found or asked for another restore point. */
+    synchronized void checked() {
+        checking = false;
+        clearIfRepaired();
+    }
+
+    /** Passes the requests to the writer; returns the argument for {@link #stored}. */
+    synchronized long apply(BackupWriter writer) {
+        partitions.forEach(writer::copyAgain);
+        partitions.clear();
+        if (chain) {
+            writer.restartChain();
+            chain = false;
+        }
+        return requested;
+    }
+
+    /** A restore point was stored after {@link #apply} had returned this number. */
+    synchronized void stored(long handled) {
+        stored = handled;
+        clearIfRepaired();
+    }
+
+    private void clearIfRepaired() {
+        if (problem != null && !checking && !isPending()) {
+            problem = null;
+            LOG.atInfo().log("the backup is repaired");
+        }
+    }
+
+    /** Whether the repair waits for the next restore point. */
+    synchronized boolean isPending() {
+        return stored < requested;
+    }
+
+    /** Why the newest restore point can't be restored. */
+    synchronized Optional<String> problem() {
+        return Optional.ofNullable(problem);
+    }
+}

@@ -1,0 +1,359 @@
+package io.takhin.daemon.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.backup.BackupCheck;
+import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.BackupSecret;
+import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.ObjectRef;
+import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.write.GapLog;
+import io.takhin.common.error.TakhinException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The life of a continuous backup, one event at a time. */
+class BackupSessionTest {
+
+    private static final BackupSecret OLD = BackupSecret.of("0f".repeat(32));
+    private static final BackupSecret NEW = BackupSecret.of("1e".repeat(32));
+
+    private final Random random = new Random(1);
+    private final SimulatedCluster cluster = new SimulatedCluster(random);
+    private final FaultyStore store = new FaultyStore(new MemoryStore(), random);
+    private final GapLog gaps = new GapLog();
+    private BackupSession session;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster.create("orders", 2, false);
+        restart();
+    }
+
+    @Test
+    void beginsAFullCopyWithANewKeyAndKeepsTheOldPoints() throws IOException {
+        // Given
+        session = cluster.session(store, Optional.of(OLD), gaps);
+        var first = point("a");
+
+        // When
+        session = cluster.session(store, Optional.of(NEW), gaps);
+        var second = point("b");
+
+        // Then
+        assertEquals(List.of("a"), values(first, OLD));
+        assertEquals(List.of("a", "b"), values(second, NEW));
+        var refused = assertThrows(TakhinException.class, () -> values(second, OLD));
+        assertEquals(
+                "the backup is encrypted with key " + NEW.id() + ", not " + OLD.id(),
+                refused.error().message());
+    }
+
+    @Test
+    void continuesTheCopyAfterARestart() throws IOException {
+        // Given
+        point("a");
+        var objects = store.keys("/records/");
+
+        // When
+        restart();
+        var point = point("b");
+
+        // Then
+        assertEquals(List.of("a", "b"), values(point));
+        assertEquals(objects.size() + 1, store.keys("/records/").size());
+    }
+
+    @Test
+    void copiesEverythingAgainIntoAnEmptiedStore() throws IOException {
+        // Given
+        point("a");
+
+        // When
+        store.lose(store.keys(""));
+
+        // Then
+        assertThrows(IOException.class, session::probe);
+        assertEquals(-1, session.progress(1).ageMs(), "no restore point is reported");
+        restart();
+        assertEquals(List.of("a", "b"), values(point("b")));
+    }
+
+    @Test
+    void storesLostObjectsAgainWhichRepairsEarlierPoints() throws IOException {
+        // Given
+        var first = point("a");
+        point("b");
+        store.lose(store.keys("/records/").subList(0, 1));
+        store.truncate(store.keys("/records/").getFirst());
+        assertEquals(2, verify().broken().size());
+
+        // When
+        session.maintain();
+
+        // Then
+        assertEquals(List.of(), verify().broken());
+        assertEquals(List.of("a"), values(first));
+    }
+
+    @Test
+    void reportsNoRestorePointUntilALostManifestIsReplaced() throws IOException {
+        // Given
+        point("a");
+        store.lose(store.keys("/manifests/"));
+
+        // When
+        session.maintain();
+
+        // Then
+        assertEquals(-1, session.progress(1).ageMs());
+        assertTrue(session.repairs().problem().orElseThrow().contains("missing"));
+        assertEquals(List.of("a", "b"), values(point("b")));
+        assertEquals(Optional.empty(), session.repairs().problem());
+    }
+
+    @Test
+    void keepsTheRecordsOfACloneApart() throws IOException {
+        // Given
+        point("real 1");
+        var clone = cluster.copy();
+        clone.log("orders", 0).append(SimulatedLog.batch(0, "", "test"));
+        clone.session(store, Optional.empty(), new GapLog()).storeRestorePoint("");
+
+        // When
+        assertThrows(IOException.class, () -> point("real 2"));
+        restart();
+        var point = point("real 3");
+        session.maintain();
+
+        // Then
+        assertEquals(List.of("real 1", "real 2", "real 3"), values(point));
+        var timelines = reader().catalog().timelines();
+        assertEquals(2, timelines.size());
+        assertTrue(timelines.stream()
+                .anyMatch(line ->
+                        line.id().equals(point.key().writer()) && line.points().size() == 2));
+        assertTrue(session.rival().orElseThrow().contains("a copy of this cluster"));
+    }
+
+    @Test
+    void isNoRestorePointBeforeTheFirstCopyIsCompleteButKeepsItsProgress() throws IOException {
+        // Given
+        IntStream.range(0, 20).forEach(n -> write("value " + n));
+        cluster.batchesInObject = 1;
+        cluster.meanwhile = () -> {
+            cluster.elapsedMs += 60_000;
+            store.failures = cluster.uploads == 15 ? 1 : 0;
+        };
+
+        // When
+        assertThrows(IOException.class, () -> session.storeRestorePoint(""));
+
+        // Then
+        assertEquals(-1, session.progress(1).ageMs());
+        assertEquals(List.of(), reader().catalog().timelines().getFirst().points());
+        cluster.meanwhile = () -> {};
+        store.failures = 0;
+        restart();
+        assertEquals(21, values(point("last")).size());
+        assertTrue(cluster.uploads < 25, () -> cluster.uploads + " uploads");
+    }
+
+    @Test
+    void storesTheOtherPartitionsWhileOneIsUnavailable() throws IOException {
+        // Given
+        var last = point("a");
+        cluster.unavailable.add(cluster.id("orders", 1));
+        cluster.elapsedMs += 120_000;
+
+        // When
+        var failure = assertThrows(IOException.class, () -> point("b"));
+
+        // Then
+        assertEquals("orders-1 is unavailable", failure.getMessage());
+        var timeline = reader().catalog().timelines().getFirst();
+        assertEquals(List.of(last.key()), timeline.points());
+        var progress = reader().read(timeline.at(Optional.empty(), true).orElseThrow());
+        assertEquals(List.of("a", "b"), values(progress));
+        assertEquals(List.of("orders-1 is unavailable"), progress.facts().unfinished());
+    }
+
+    @Test
+    void recordsGapsUnlessARestorePointHasTheDeletedRecords() throws IOException {
+        // Given
+        var covered = cluster.create("covered", 1, false);
+        cluster.create("dropped", 1, false);
+        var before = point("a");
+        gaps.covered(covered.id(), TimeUnit.MILLISECONDS.toNanos(cluster.elapsedMs));
+
+        // When
+        List.of("b", "c", "d").forEach(this::write);
+        cluster.log("orders", 0).trim(3);
+        cluster.delete("covered");
+        cluster.delete("dropped");
+        var after = point("e");
+
+        // Then
+        long sinceMs = before.key().timeMs();
+        long untilMs = after.key().timeMs();
+        var expected =
+                List.of(new Gap("dropped", sinceMs, untilMs, 0, true), new Gap("orders", sinceMs, untilMs, 2, false));
+        assertEquals(expected, reader().read(point("f").key()).gaps());
+        assertEquals(expected, session.progress(1).gaps());
+    }
+
+    @Test
+    void expiresAlsoAfterTheStoreHasFailed() throws IOException {
+        // Given
+        var old = cluster.create("old", 1, false);
+        cluster.log("old", 0).append(SimulatedLog.batch(0, "", "secret"));
+        point("a");
+        cluster.delete("old");
+
+        // When
+        for (int minute = 0; minute < 90; minute++) {
+            point("b");
+            store.failures = minute < 80 ? 1 : 0;
+            try {
+                session.maintain();
+            } catch (IOException e) {
+                store.failures = 0;
+            }
+        }
+
+        // Then
+        assertEquals(List.of(), store.keys(old.id().toString()));
+        var checked = verify();
+        assertEquals(List.of(), checked.broken());
+        assertTrue(
+                checked.intact().size() > 60 && checked.intact().size() < 68,
+                () -> checked.intact().size() + " points");
+    }
+
+    @Test
+    void deletesTheCopyOfAnEarlierKeyOnceItHasExpired() throws IOException {
+        // Given
+        var plain = point("a").key().copy();
+        session = cluster.session(store, Optional.of(NEW), gaps);
+
+        // When
+        for (int minute = 0; minute < 70; minute++) {
+            assertTrue(minute > 55 || !store.keys(plain.records()).isEmpty());
+            point("b");
+            session.maintain();
+        }
+
+        // Then
+        assertEquals(List.of(), store.keys(plain.prefix()));
+    }
+
+    @Test
+    void countsAJumpOfTheClockAsAnHourAtMost() {
+        // Given
+        var copy = session.copy();
+        var keys = LongStream.of(0, 1, 2, 3, 100_000, 100_001)
+                .mapToObj(hour -> new ManifestKey(copy, copy.id(), hour, hour, TimeUnit.HOURS.toMillis(hour), true))
+                .toList();
+
+        // Then
+        assertEquals(0, Expiry.expired(keys, Duration.ofDays(7), Duration.ofMinutes(1)));
+        assertEquals(2, Expiry.expired(keys, Duration.ofHours(3), Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void needsSixtyPutsInAnIdleHourAndUnderTwoThousandForThirtyPartitions() throws IOException {
+        // Given
+        var busy = cluster.create("busy", 30, false);
+        point("a");
+
+        // When
+        int idle = putsInAnHour(() -> {});
+        int active = putsInAnHour(() ->
+                busy.partitions().forEach(id -> cluster.logs.get(id).append(SimulatedLog.batch(0, "", "x"))));
+
+        // Then
+        assertEquals(60, idle);
+        assertTrue(active < 2000, () -> active + " PUTs");
+    }
+
+    @Test
+    void keepsTheListOfObjectsShortAndFindsDamageBelowAnIndex() throws IOException {
+        // Given: 32 objects that are too large to be concatenated, then small ones
+        cluster.batchesInObject = 1;
+        IntStream.range(0, 32).forEach(_ -> write("x".repeat(300_000)));
+        IntStream.range(0, 69).forEach(n -> write("small " + n));
+
+        // When
+        var point = point("last");
+
+        // Then
+        var objects = point.partition(cluster.id("orders", 0)).objects();
+        assertEquals(
+                List.of(1, 1, 1, 0, 0, 0, 0, 0, 0),
+                objects.stream().map(ObjectRef::level).toList());
+        assertEquals(1, objects.stream().filter(ObjectRef::index).count());
+        assertEquals(102, values(point).size());
+        store.lose(store.keys("-0000000000000000005-0000000000000000006-"));
+        assertEquals(
+                "orders-0, offsets 5 to 5: the object is missing",
+                verify().problems().getFirst().message());
+        session.maintain();
+        assertEquals(List.of(), verify().problems());
+    }
+
+    private int putsInAnHour(Runnable eachMinute) throws IOException {
+        int before = store.puts;
+        for (int minute = 0; minute < 60; minute++) {
+            eachMinute.run();
+            cluster.elapsedMs += 60_000;
+            session.storeRestorePoint("");
+            if (session.isMaintenanceDue()) {
+                session.maintain();
+            }
+        }
+        return store.puts - before;
+    }
+
+    private void restart() throws IOException {
+        session = cluster.session(store, Optional.empty(), gaps);
+    }
+
+    private void write(String value) {
+        cluster.log("orders", 0).append(SimulatedLog.batch(0, "", value));
+    }
+
+    /** Writes a record, and stores the next restore point a minute later. */
+    private RestorePoint point(String value) throws IOException {
+        write(value);
+        cluster.elapsedMs += 60_000;
+        return session.storeRestorePoint("");
+    }
+
+    private BackupReader reader(BackupSecret... keys) throws IOException {
+        return new BackupReader(
+                store.store, Catalog.read(store.store, SimulatedCluster.ID), List.of(keys), Runnable::run);
+    }
+
+    private BackupCheck.Result verify() throws IOException {
+        var reader = reader();
+        return BackupCheck.run(reader, reader.catalog().timelines().getFirst().points(), _ -> {});
+    }
+
+    private List<String> values(RestorePoint point, BackupSecret... keys) throws IOException {
+        var reader = reader(keys);
+        return new RestoredState(reader, reader.read(point.key())).values("orders", 0);
+    }
+}
