@@ -46,10 +46,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The backend of a single node without consensus. One thread owns the metadata ({@link MetadataWorker}), each partition
- * belongs to one of a few append threads ({@link AppendWorker}), and a few threads serve reads ({@link LogReaders}).
- * The decisions are those of a cluster: {@link MetadataMachine} makes them for the metadata, and {@link DataMachine}
- * for records and producers.
+ * The backend of a standalone node. One thread owns the metadata ({@link MetadataWorker}), each partition belongs to
+ * one of a few append threads ({@link AppendWorker}), and a few threads serve reads ({@link LogReaders}). The decisions
+ * are those of a cluster: {@link MetadataMachine} makes them for the metadata, and {@link DataMachine} for records and
+ * producers.
  */
 public final class DirectBackend implements Backend {
 
@@ -112,7 +112,8 @@ public final class DirectBackend implements Backend {
     }
 
     /**
-     * Without consensus, all records in the log are committed. With flush:always, only durable records may be visible.
+     * On a standalone node, all records in the log are committed. With flush:always, only durable records may be
+     * visible.
      */
     private void publishRecovered() throws IOException {
         for (var partition : partitions.all()) {

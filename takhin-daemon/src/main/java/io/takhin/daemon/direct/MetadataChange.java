@@ -40,7 +40,7 @@ record MetadataChange<T>(
                 (_, rules) -> replicas > 1
                         ? Outcome.reject(
                                 Reason.INVALID_REPLICATION_FACTOR,
-                                "a single node without consensus supports only 1 replica, not " + replicas)
+                                "a standalone node supports only 1 replica, not " + replicas)
                         : checked(rules, topic.configs(), command),
                 (_, after) -> after.topic(id).orElseThrow(),
                 !PartitionCapacity.isReserved(topic.name(), partitions));
