@@ -51,8 +51,8 @@ public record SnapshotCreateCommand(Clients clients) implements Command {
         return Description.of("snapshot create", "write a snapshot on the nodes now")
                 .details("Every node writes a snapshot of its state every minute or 256 MB. This command writes one"
                         + " now and purges the Raft logs up to it, for instance before a restart, which then"
-                        + " has nothing to replay. It stays in the node's data directory; \"takhin snapshot save\""
-                        + " writes a backup file. The cluster keeps serving. Exits 11 if some nodes failed.")
+                        + " has nothing to replay. It stays in the node's data directory; \"takhin backup create\""
+                        + " writes a backup. The cluster keeps serving. Exits 11 if some nodes failed.")
                 .arguments(ID)
                 .options(DRY_RUN)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.PARTIAL)
