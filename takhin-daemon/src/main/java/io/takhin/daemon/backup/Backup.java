@@ -22,9 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in backups. Every node answers the requests for a {@link ConsistentCut}, which {@code takhin backup
- * create} needs too. A node with {@code backup.url} also runs a {@link ContinuousBackup}, and asks for a restore point
- * before it deletes records or stops. Thread-safe.
+ * The entry point to backups on a node. Every node serves the offset requests of a {@link ConsistentCut}, because
+ * {@code takhin backup create} needs a cut even if no continuous backup is configured. Thread-safe.
+ *
+ * <p>A node with {@code backup.url} also runs a {@link ContinuousBackup}. It requests a restore point from the metadata
+ * leader before it stops, and before it executes a request that deletes a topic, trims a partition or changes
+ * retention. The wait is limited: if no restore point is stored in time, the node logs a warning and proceeds. Regular
+ * deletion by retention does not request a restore point.
  */
 public final class Backup implements AutoCloseable {
 
@@ -33,12 +37,15 @@ public final class Backup implements AutoCloseable {
     /** How long a deletion or a shutdown waits for a restore point. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How long it waits for a metadata leader. The last node of a cluster that stops has none. */
+    /**
+     * How long a request for a restore point is retried while there is no metadata leader. It is short because the last
+     * node of a cluster to stop will never see one. A shutdown also waits this long for in-flight appends.
+     */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration RETRY = Duration.ofMillis(100);
 
-    /** Runs requests that wait for the backend or for other threads, but never for the store itself. */
+    /** Runs requests that block on the backend or on other threads. They never call the object store themselves. */
     private static final Executor WAITING = Thread.ofVirtual().name("takhin-backup-request")::start;
 
     private final Backend backend;
@@ -50,9 +57,9 @@ public final class Backup implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /**
-     * Answers the requests of other nodes from now on.
+     * Creates the node's backup service, which immediately starts to serve requests from other nodes.
      *
-     * @param options empty without a continuous backup
+     * @param options the settings of the continuous backup; empty if none is configured
      */
     public Backup(Backend backend, TopicConfigRules rules, Optional<BackupOptions> options) {
         var transactions = new AppendGate();
@@ -71,20 +78,23 @@ public final class Backup implements AutoCloseable {
     }
 
     /**
-     * What a backup keeps of the metadata.
+     * Returns the part of the cluster's metadata that is stored in a backup.
      *
-     * @param topicDefaults the defaults of topic configs that the node's configuration changes
+     * @param topicDefaults the defaults of topic configs that the node's configuration overrides
      */
     public static BackupMetadata metadataOf(MetadataImage image, Map<String, String> topicDefaults) {
         return ClusterOffsets.metadataOf(image, topicDefaults);
     }
 
-    /** The backend that listeners and coordinators have to use. */
+    /**
+     * Returns the backend that listeners and coordinators must use. Without this wrapper, a cut could not delay the
+     * writes of the transaction coordinator, and deletions would not wait for a restore point.
+     */
     public Backend guarded() {
         return guarded;
     }
 
-    /** Starts the continuous backup, once the node is ready. */
+    /** Starts the continuous backup, if one is configured. Callers must wait until the node is ready. */
     public void start() {
         if (continuous != null) {
             continuous.start();
@@ -110,7 +120,7 @@ public final class Backup implements AutoCloseable {
         };
     }
 
-    /** Makes a consistent cut. Fails if the metadata has no leader. */
+    /** Makes a consistent cut. It is rejected if the metadata can't be read, for example without a metadata leader. */
     public CompletableFuture<Outcome<Cut>> cut() {
         return BackupPeers.async(WAITING, () -> {
             try {
@@ -121,7 +131,10 @@ public final class Backup implements AutoCloseable {
         });
     }
 
-    /** Asks whichever node leads the metadata for a restore point, and logs if none comes about in time. */
+    /**
+     * Requests a restore point from the metadata leader, and retries if the request fails, for example because the
+     * leader changes. Logs a warning and returns normally if no restore point is stored before the deadline.
+     */
     private void flush(BackupRequest.Flush request) {
         long startNanos = System.nanoTime();
         long deadline = startNanos + TimeUnit.MILLISECONDS.toNanos(request.waitMs());
@@ -163,19 +176,20 @@ public final class Backup implements AutoCloseable {
         return Optional.ofNullable(continuous).map(ContinuousBackup::metrics);
     }
 
-    /** What the health says about the continuous backup; empty without a problem. */
+    /** Returns the problem of the continuous backup that the health report shows; empty if there is none. */
     public Optional<String> problem() {
         return Optional.ofNullable(continuous).flatMap(ContinuousBackup::problem);
     }
 
-    /** The offset before which the newest restore point has the records of a partition; 0 if that is unknown. */
+    /** Returns the end offset of a partition in the newest restore point; 0 if it is unknown. */
     public long storedEnd(PartitionId partition) {
         return continuous == null ? 0 : continuous.storedEnd(partition);
     }
 
     /**
-     * Refuses further records of clients, and waits some seconds for a restore point with all that this node has
-     * acknowledged. Called while the backend is still open.
+     * Prepares a shutdown: refuses further appends from clients, waits for those in flight, and then waits for a
+     * restore point that contains them. Both waits are limited. Does nothing without a continuous backup. Callers must
+     * not have closed the backend yet.
      */
     public void storeLastRecords() {
         if (continuous != null) {

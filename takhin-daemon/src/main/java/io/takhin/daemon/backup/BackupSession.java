@@ -36,24 +36,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One writer of the continuous backup: from the time at which a node leads the metadata until it no longer does, its
- * key is replaced, or the store turns out not to be what the writer left. It has no threads of its own. One thread
- * calls {@link #storeRestorePoint}, another may call {@link #maintain}, and any may read its state.
+ * The period in which one metadata leader writes the continuous backup under one writer id. A session ends when the
+ * node loses leadership, the encryption key is replaced, the session's {@link WriterMarker} is lost from the store, or
+ * another writer takes over or writes to the same {@link FullCopy}. It has no threads of its own. One thread calls
+ * {@link #storeRestorePoint}, another may call {@link #maintain}, and any thread may read its state.
  *
- * <p>A writer first commits its id to the cluster's metadata, which returns the ids of the writers before it. These
- * identify the cluster's own manifests in the store, so the store needs no locks or conditional requests. The writer
- * continues the newest own manifest that has its key. It begins a new full copy if there is none, or if a writer from
- * outside the cluster's history has used the same copy. A writer that has been deposed without knowing it does no harm:
- * its restore points are true states of the same cluster, and no two writers store different content under one key.
+ * <p>A new session first commits its writer id to the cluster's metadata, which also holds the ids of recent writers.
+ * These ids, and the earlier ones that their markers list, are the session's <em>ancestry</em>. The ancestry
+ * distinguishes this cluster's manifests from those of a clone with the same cluster id, so the store needs no locks or
+ * conditional requests. The session continues the newest full copy that its ancestry wrote with the current encryption
+ * key. It begins a new full copy if there is none, or if a writer outside the ancestry has written to that copy.
+ *
+ * <p>A leader that has been deposed without knowing it may still store restore points. They are valid states of the
+ * same cluster, and they can't overwrite those of its successor, because object names contain the writer id.
  */
 final class BackupSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupSession.class);
 
-    /** The metadata keeps this many writers, and as many again whose markers are known to be stored. */
+    /**
+     * The metadata retains this many of the newest writer ids, and also this many of the newest ids whose markers are
+     * in the store. So sessions that fail before they store a marker can't displace the link to the existing backup.
+     */
     private static final int WRITERS_KEPT = 8;
 
-    /** Expiry runs, and a new chain begins, this often in the retention time. */
+    /**
+     * How many times per retention period expiry runs and a new chain of manifests begins, at least. A chain is a full
+     * manifest and the deltas that follow it, and can only expire as a whole.
+     */
     private static final int EXPIRIES = 24;
 
     private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
@@ -81,22 +91,23 @@ final class BackupSession {
 
         String clusterId();
 
-        /** The ids of the recent writers in the metadata. Throws if this node no longer leads. */
+        /** Returns the ids of the recent writers in the metadata. Throws if this node is not the metadata leader. */
         Set<String> writers() throws IOException;
 
-        /** Adds a writer to the metadata and removes others; returns those that it has afterwards. */
+        /** Commits a new writer id to the metadata and removes the forgotten ones; returns the resulting ids. */
         Set<String> register(String writer, List<String> forgotten) throws IOException;
 
-        /** Like {@link #upload}, but by this node. */
+        /** Like {@link #upload}, but this node uploads the records itself instead of the partition's leader. */
         Upload.Result uploadHere(BackupStore store, Upload upload) throws IOException;
     }
 
     /**
-     * What a session needs besides the cluster.
+     * The configuration and the collaborators of a session.
      *
-     * @param threads for parallel requests
+     * @param threads runs requests to the store in parallel
      * @param nanos a monotonic clock
-     * @param gaps outlives the session, because topics can be deleted while none can be opened
+     * @param gaps tracks records that were deleted before they were backed up. It outlives the session, because topics
+     *     can be deleted while no session can be opened
      */
     record Settings(
             ObjectStore store,
@@ -110,7 +121,7 @@ final class BackupSession {
             RandomGenerator random,
             GapLog gaps) {}
 
-    /** Becomes the cluster's writer. */
+    /** Registers a new writer id in the metadata, selects the full copy to write to, and stores the writer's marker. */
     BackupSession(Cluster cluster, Settings settings) throws IOException {
         this.cluster = cluster;
         this.settings = settings;
@@ -165,7 +176,10 @@ final class BackupSession {
         return List.copyOf(forgotten);
     }
 
-    /** The manifests of the copy to continue: the newest own one with this key, unless others have written to it. */
+    /**
+     * Returns the manifests of the full copy to continue, which is the newest one that the ancestry wrote with the
+     * current encryption key. The list is empty if there is no such copy, or if another cluster has written to it.
+     */
     private List<ManifestKey> usable(Catalog catalog) {
         var own = catalog.of(ancestry);
         var keyId = FullCopy.keyId(settings.secret);
@@ -183,7 +197,10 @@ final class BackupSession {
                 settings.store, catalog, settings.secret.stream().toList(), settings.threads);
     }
 
-    /** Ids have to sort in the order of their writers, which two leaders that register at once can violate. */
+    /**
+     * Ends the session unless its writer id is the highest one in the metadata. Expiry relies on ids sorting in the
+     * order of their registration, which may not hold if two leaders choose their ids concurrently.
+     */
     private void requireNewest(Set<String> writers) throws IOException {
         if (!writers.contains(id) || !Collections.max(writers).equals(id)) {
             throw end("another node has taken over the backup");
@@ -195,7 +212,9 @@ final class BackupSession {
         return new IOException(reason);
     }
 
-    /** Throws, and ends the session, if the store has lost its marker or another writer has followed. */
+    /**
+     * Ends the session and throws if its marker is missing or damaged in the store, or a newer writer has registered.
+     */
     void probe() throws IOException {
         requireNewest(cluster.writers());
         try {
@@ -239,7 +258,7 @@ final class BackupSession {
         return ended || repairs.problem().isPresent() ? Optional.empty() : writer.newest();
     }
 
-    /** What is wrong with the objects in the store. */
+    /** Returns the damage that checks have found in the store and that is not repaired yet. */
     Repairs repairs() {
         return repairs;
     }
@@ -253,15 +272,19 @@ final class BackupSession {
     }
 
     /**
-     * Checks the store against the newest restore point and repairs it. If all is well, deletes what has expired. The
-     * next check follows after as many intervals as this one needed listings, so checks at most double the requests of
-     * an idle backup. After a failure it stays due.
+     * Checks that the store has the objects of the newest restore point, and repairs what is damaged. Then deletes
+     * expired restore points, if expiry is due and no repair is pending. If this method throws, it remains due.
+     *
+     * <p>A check lists the objects of each partition. The next check therefore follows after one backup interval per
+     * partition, which limits the requests that checks add to an idle backup. The pause is at least
+     * {@link #CHECK_INTERVALS_MIN} intervals, and exactly that while a repair is pending or another cluster is writing
+     * to the backup. It never exceeds {@link #CHECK_INTERVAL_MAX}.
      */
     void maintain() throws IOException {
         var point = writer.newest().orElseThrow();
         var reported = reports;
         var reader = reader(Catalog.read(settings.store, cluster.clusterId()));
-        // With the writers after this one, in case that it has been deposed.
+        // This writer may have been deposed. Its successors must not be mistaken for another cluster.
         var own = new HashSet<>(ancestry);
         own.addAll(cluster.writers());
         findOtherTimelines(reader.catalog(), own);
@@ -296,7 +319,7 @@ final class BackupSession {
                 .anyMatch(timeline -> timeline.manifests().getLast().timeMs() > sinceMs);
     }
 
-    /** Names another cluster that has recently written to this backup. */
+    /** Returns a message for the health report if a clone of this cluster has recently written to the same backup. */
     Optional<String> rival() {
         return others.stream()
                 .filter(_ -> othersActive)
@@ -318,7 +341,7 @@ final class BackupSession {
                 id,
                 store.copy().keyId(),
                 point.map(known -> known.key().timeMs()).orElse(0L),
-                // A point from the future, by a wrong clock, must not count as current.
+                // The absolute value keeps a restore point with a future timestamp from counting as recent.
                 point.map(known -> Math.abs(nowMs - known.facts().startedMs())).orElse(-1L),
                 writer.pendingBytes(),
                 checkedMs,

@@ -13,26 +13,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes a cut through partitions that are in different Raft groups, without any clock.
+ * Computes a {@link Cut}: an end offset for every partition, such that transactions are atomic and committed consumer
+ * offsets are valid, although the partitions are in different Raft groups. It does not rely on clocks.
  *
- * <p>Offsets are read in four steps, each of which is linearizable and begins after the one before has ended: the
- * transaction state, the offsets of consumer groups, all other partitions, and the transaction state again. The cut is
- * only used if the transaction state has not changed in between. Then every transaction that the cut shows as decided
- * was decided before the other partitions were read, so all of its records and offsets are in the cut. Every other
- * transaction has no commit marker in the cut, and a restore aborts it. Because consumer groups are read before the
- * records, no committed offset is beyond its partition's end, and whatever a consumer wrote before it committed is
- * there too.
+ * <p>End offsets are read in four steps: those of {@code __transaction_state}, of {@code __consumer_offsets}, of all
+ * other partitions, and of {@code __transaction_state} again. Each step is linearizable and begins after the previous
+ * one has completed. The cut is valid only if the first and the last step return the same offsets. Then every
+ * transaction that the cut shows as decided was decided before the other partitions were read, so all of its records
+ * and offsets are in the cut. Every other transaction has no commit marker in the cut, and a restore aborts it. Because
+ * {@code __consumer_offsets} is read before the records, no committed offset is beyond its partition's end, and
+ * whatever a consumer produced before it committed an offset is in the cut too.
  *
- * <p>Under a transactional load the state changes all the time. From the second attempt on, the coordinators therefore
- * delay their writes from the first step to the last, which takes a few round trips. That only makes an attempt
- * succeed: a delay that ends early, or a new coordinator that knows of none, is noticed by the comparison.
+ * <p>Under a transactional load, {@code __transaction_state} changes all the time. From the second attempt on, the
+ * transaction coordinators therefore delay their writes from the first step to the last, which takes a few round trips.
+ * Correctness does not depend on this delay. If it expires early, or a new coordinator writes without knowing of it,
+ * the comparison detects the write and the attempt is repeated.
  */
 final class ConsistentCut {
 
     private static final int ATTEMPTS_MAX = 8;
     private static final long FIRST_HOLD_MS = 250;
 
-    /** Well below the time for which coordinators wait for their writes. */
+    /** The maximum delay of a transaction coordinator's writes. It is well below the timeout of those writes. */
     private static final long HOLD_MS_MAX = 2000;
 
     private ConsistentCut() {}
@@ -68,30 +70,34 @@ final class ConsistentCut {
         }
     }
 
-    /** What a cut reads. Each read reflects everything that was acknowledged before it began. */
+    /** The cluster that a cut is read from. Each read reflects everything that was acknowledged before it began. */
     interface Cluster {
 
         MetadataImage metadata() throws IOException;
 
         /**
-         * Reads the offsets of one part of the partitions.
+         * Reads the offsets of the partitions that belong to one step.
          *
-         * @param holdMs for the transaction state: for how long further writes are delayed; 0 ends such a delay
+         * @param holdMs how long further writes to {@code __transaction_state} are delayed; 0 cancels such a delay. It
+         *     applies only to {@link Part#TRANSACTIONS}
          */
         Offsets offsets(MetadataImage image, Part part, long holdMs);
 
-        /** Completes a cut with what it says about the cluster as a whole. */
+        /** Builds the cut from the partitions' offsets and the cluster-wide state, such as the metadata. */
         Cut describe(MetadataImage image, List<Cut.Extent> extents, List<String> problems);
     }
 
-    /** Makes a cut, or returns the offsets that are available together with the problems. */
+    /**
+     * Makes a cut. If partitions are unavailable or no attempt succeeds, the result has the offsets that could be read
+     * and lists the problems. Such a cut must not become a restore point.
+     */
     static Cut of(Cluster cluster) throws IOException {
         for (int attempt = 1; ; attempt++) {
             long holdMs = attempt == 1 ? 0 : Math.min(HOLD_MS_MAX, FIRST_HOLD_MS << (attempt - 2));
             var before = cluster.metadata();
             var transactions = cluster.offsets(before, Part.TRANSACTIONS, holdMs);
             var groups = cluster.offsets(before, Part.GROUP_OFFSETS, 0);
-            // Read now, so that it has every topic that those transactions and offsets refer to.
+            // The metadata is read again, so that it has every topic that those transactions and offsets refer to.
             var image = cluster.metadata();
             var records = cluster.offsets(image, Part.RECORDS, 0);
             var after = cluster.metadata();
@@ -104,7 +110,8 @@ final class ConsistentCut {
                     .toList();
             boolean stable = transactions.ends().equals(again.ends())
                     && partitions(before, Part.GROUP_OFFSETS).equals(partitions(image, Part.GROUP_OFFSETS));
-            // A partition is also missing if it was deleted or moved meanwhile.
+            // A partition may be missing only because it was deleted or moved during the attempt. Missing partitions
+            // therefore cause a retry if the placement has changed, and are reported otherwise.
             boolean repeat = problems.isEmpty() ? !stable : !placement(before).equals(placement(after));
             if (!repeat || attempt == ATTEMPTS_MAX) {
                 var extents = steps.stream()

@@ -26,10 +26,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The continuous backup on one node. Its thread runs a {@link BackupSession} while the node leads the metadata, with a
- * second thread for checks and expiry. On the other nodes it asks the leader about the restore points, and checks that
- * this node could take over. A store that does not answer blocks only these threads; the status is derived from times,
- * so it does not depend on them.
+ * Runs the continuous backup on one node. While the node is the metadata leader, one thread stores restore points
+ * through a {@link BackupSession}, and a second thread checks the store and deletes expired objects. On any other node,
+ * the first thread polls the leader for the state of the backup. It also checks that this node has the same store and
+ * encryption key, which it needs to upload records and to take over as the writer.
+ *
+ * <p>An unresponsive store blocks only the backup's own threads. Metrics and health are computed from timestamps on the
+ * caller's thread, so they report the problem even while those threads are blocked.
  */
 final class ContinuousBackup implements AutoCloseable {
 
@@ -39,10 +42,13 @@ final class ContinuousBackup implements AutoCloseable {
     private static final Duration FLUSH_BACKOFF = Duration.ofMillis(200);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long a new writer waits for its check of the store before it reports the restore point that it has found. */
+    /**
+     * How long a new session waits for its first check of the store. Until then it does not report the restore point
+     * that it has found there, because that may be damaged.
+     */
     private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Health reports a failure after three intervals, within these bounds. */
+    /** The health report shows a failure once it has lasted three backup intervals, within this and the next bound. */
     private static final Duration TOLERANCE_MIN = Duration.ofSeconds(5);
 
     private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
@@ -77,7 +83,12 @@ final class ContinuousBackup implements AutoCloseable {
     private long pointNanos = System.nanoTime();
     private long probeNanos = System.nanoTime();
 
-    /** What the metadata leader reported at a time, with the end offsets of its newest restore point if wanted. */
+    /**
+     * The last state of the backup that the metadata leader reported.
+     *
+     * @param ends the end offsets in its newest restore point; empty unless this node has requested them
+     * @param nanos when the state was requested, on the monotonic clock
+     */
     private record Reported(BackupProgress progress, Map<PartitionId, Long> ends, long nanos) {}
 
     ContinuousBackup(BackupOptions options, ClusterOffsets offsets, LocalLogs logs) {
@@ -118,7 +129,11 @@ final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** Does what is due on the metadata leader; returns the time until the next restore point, in ns. */
+    /**
+     * Runs one iteration on the metadata leader. It stores a restore point if one is scheduled, requested or needed for
+     * a repair. Otherwise it periodically checks that the session is still valid, and uploads records that fill whole
+     * objects. Returns the time until the next scheduled restore point, in ns.
+     */
     private long lead() throws IOException {
         var current = currentSession();
         long nowNanos = System.nanoTime();
@@ -136,7 +151,8 @@ final class ContinuousBackup implements AutoCloseable {
             probeNanos = nowNanos + (current.writer().isBusy() ? TICK : PROBE_INTERVAL).toNanos();
         }
         if (flushes.takeDeletion() && pointNanos - System.nanoTime() > TICK.toNanos()) {
-            // Only this writer knows that the deletion left no gap, so the next manifest has to follow soon.
+            // Only this node's memory records that the deleted topic was completely backed up. A new leader could
+            // report its records as lost, so the next manifest is stored soon.
             pointNanos = System.nanoTime() + TICK.toNanos();
         }
         maintainIfDue(current);
@@ -151,7 +167,8 @@ final class ContinuousBackup implements AutoCloseable {
             return current;
         }
         if (current != null) {
-            // Its restore points are lost, or need a key that the operator has replaced.
+            // The session has ended or the encryption key was replaced. Its restore points may no longer be usable, so
+            // they are not reported.
             reported = new Reported(BackupProgress.NONE, Map.of(), System.nanoTime());
             session = null;
         }
@@ -175,7 +192,7 @@ final class ContinuousBackup implements AutoCloseable {
         try {
             BackupPeers.await(maintenance, sessionNanos + (flushes.isWanted() ? 0 : FIRST_CHECK_TIMEOUT.toNanos()));
         } catch (IOException e) {
-            // A large backup is checked while the next restore points are stored.
+            // The check of a large backup takes longer. It continues while the next restore points are stored.
         }
         session = opened;
         return opened;
@@ -195,7 +212,10 @@ final class ContinuousBackup implements AutoCloseable {
         }
     }
 
-    /** Does what is due on another node; returns the time until the next request to the leader, in ns. */
+    /**
+     * Runs one iteration on a node that is not the metadata leader: polls the leader if that is due, and checks this
+     * node's access to the store. Returns the time until the next poll, in ns.
+     */
     private long follow() throws IOException {
         var led = session;
         if (led != null) {
@@ -248,17 +268,17 @@ final class ContinuousBackup implements AutoCloseable {
         return new BackupRequest.Progress(current.progress(backend.cluster().nodeId()), current.copy(), ends);
     }
 
-    /** Answers a request for a restore point; blocks for at most the time in it. */
+    /** Handles a request for a restore point. Blocks for at most the request's {@code waitMs}. */
     BackupRequest.Flushed flush(BackupRequest.Flush request) throws IOException {
         if (!cluster.leads()) {
             throw new IOException("the node does not lead the metadata");
         }
         var newest = Optional.ofNullable(session).flatMap(BackupSession::newest);
-        // A store that has been failing for longer than the caller would wait is not waited for.
+        // The request fails immediately if the store has already been failing for longer than the caller would wait.
         return flushes.flush(request, newest, gaps, failure(Duration.ofMillis(request.waitMs()), List.of(storing)));
     }
 
-    /** The offset before which the newest restore point has the records of a partition; 0 if that is unknown. */
+    /** Returns the end offset of a partition in the newest restore point; 0 if it is unknown. */
     long storedEnd(PartitionId partition) {
         var current = session;
         return current == null
@@ -293,7 +313,10 @@ final class ContinuousBackup implements AutoCloseable {
                 progress);
     }
 
-    /** What the health reports: a store that has refused or not answered for a while, or a damaged backup. */
+    /**
+     * Returns the problem that the health report shows: a persistent failure, an unresponsive store, a damaged backup,
+     * a clone of the cluster that writes to the same backup, or a backup that lags. Empty if there is none.
+     */
     Optional<String> problem() {
         return problem(tolerance());
     }
@@ -338,7 +361,7 @@ final class ContinuousBackup implements AutoCloseable {
         closing.countDown();
         wakeUp.release();
         try {
-            // Without an interrupt, which would close files that others read.
+            // The thread is not interrupted, because that would close file channels that other threads read.
             var _ = owner.join(CLOSE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

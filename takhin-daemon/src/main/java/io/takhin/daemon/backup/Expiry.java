@@ -24,18 +24,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the restore points that are older than the retention time, and then the objects that only they needed. It can
- * be interrupted anywhere: manifests go before their objects, and deltas before the manifest that they depend on.
+ * be interrupted at any point, because it deletes manifests before the objects that they refer to, and delta manifests
+ * before the full manifest that they depend on.
  *
- * <p>Objects are deleted without reading every manifest. A writer never names an object again once it has dropped it.
- * So an object that was stored before the oldest remaining manifest is garbage unless that manifest names it, or the
- * first manifest of a later writer does. This also removes the objects of uploads that never got into a manifest.
+ * <p>Unreferenced objects are found without reading every manifest. Once a writer has omitted an object from a
+ * manifest, none of its later manifests refers to that object. So an object that was stored before the oldest remaining
+ * manifest is garbage unless that manifest refers to it, or the first manifest of a later writer does. This rule also
+ * removes uploads that no manifest ever referred to.
  *
- * @param own the cluster's own writers. What others have written is left alone
- * @param current the copy that is being written. Earlier ones may need another key, and are deleted as a whole
+ * @param own the ids of this cluster's writers. Objects of other writers are never deleted
+ * @param current the full copy that is being written. Earlier ones may be encrypted with another key, so their
+ *     manifests are not read, and their records are deleted only when all of their manifests have expired
  */
 record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
 
-    /** The most that the time between two restore points counts for their age, unless the interval is longer. */
+    /**
+     * The time between two consecutive restore points adds at most this much to their age, or two backup intervals if
+     * that is longer.
+     */
     private static final Duration STEP_MAX = Duration.ofHours(1);
 
     private static final Pattern OBJECT = Pattern.compile("(" + WriterMarker.ID_PATTERN + ")/(\\d{10})-.*");
@@ -56,12 +62,13 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
     }
 
     /**
-     * The number of manifests at the beginning of a list that have expired: the chains before that of the newest
-     * restore point that is at least as old as the retention time.
+     * Returns how many manifests at the beginning of a list, oldest first, have expired. The newest restore point that
+     * has reached the retention time is kept, so that the whole period stays covered. So is its chain, which is a full
+     * manifest and its deltas. All earlier manifests have expired.
      *
-     * <p>The age of a restore point is the sum of the steps from it to the newest one, each of which counts only up to
-     * a limit. So neither a clock that jumps by years nor a cluster that was off for weeks loses its restore points at
-     * once.
+     * <p>The age of a restore point is not taken from the current time. It is the sum of the times between consecutive
+     * restore points up to the newest one, each limited by {@link #STEP_MAX}. So a cluster does not lose all its
+     * restore points at once when its clock jumps by years or after it was stopped for weeks.
      */
     static int expired(List<ManifestKey> manifests, Duration retention, Duration interval) {
         long stepMsMax = Math.max(STEP_MAX.toMillis(), 2 * interval.toMillis());
@@ -88,14 +95,16 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
         if (kept.isEmpty()) {
             return;
         }
-        // Of each writer, the first manifest that can be read; those before it can't be restored anyway.
+        // Reads each writer's first remaining full manifest. Deltas before it have lost their base and can't be
+        // restored.
         var firsts = new LinkedHashMap<String, RestorePoint>();
         for (var key : kept) {
             if (key.isFull() && !firsts.containsKey(key.writer())) {
                 try {
                     firsts.put(key.writer(), reader.read(key));
                 } catch (DamagedObjectException e) {
-                    // It may only seem so, by an outdated listing or a fault of the store: its objects stay.
+                    // The damage may be transient, such as an outdated listing or a fault of the store. It is unknown
+                    // which objects the manifest needs, so none are deleted in this run.
                     return;
                 }
             }
@@ -137,7 +146,10 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
         store.store().delete(List.copyOf(garbage));
     }
 
-    /** The current copy has only own writers, whose ids are in order. */
+    /**
+     * Whether an object was stored before a manifest. Writer ids can be compared because the current full copy has only
+     * this cluster's writers, whose ids sort in the order of their registration.
+     */
     private static boolean isBefore(String writer, long sequence, ManifestKey manifest) {
         int order = writer.compareTo(manifest.writer());
         return order < 0 || (order == 0 && sequence <= manifest.sequence());
@@ -147,19 +159,23 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
         try {
             return Optional.of(new PartitionId(TopicId.parse(topic), Integer.parseInt(number)));
         } catch (IllegalArgumentException e) {
-            // Not written by takhin.
+            // The directory was not created by takhin, so it is skipped.
             return Optional.empty();
         }
     }
 
-    /** Deletes the markers of the writers before one, and the copies that no other writer has used. */
+    /**
+     * Deletes the markers of this cluster's writers before {@code oldest}, and every earlier full copy that only those
+     * writers have used.
+     */
     private void deleteWriters(String oldest) throws IOException {
         for (var copy : reader.catalog().copies().entrySet()) {
             var gone = copy.getValue().stream()
                     .filter(writer -> own.contains(writer) && writer.compareTo(oldest) < 0)
                     .toList();
             if (!own.containsAll(copy.getValue()) || gone.isEmpty()) {
-                // The markers in a copy that another timeline shares show where it has branched off.
+                // If a clone of the cluster has written to this copy, the markers are kept, because they show where its
+                // timeline has branched off.
                 continue;
             }
             var keys = new ArrayList<String>();
@@ -170,7 +186,8 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
                     reader.store().delete(objects);
                 }
                 reader.store().list(copy.getKey().prefix(), object -> keys.add(object.key()));
-                // The markers last: they show whose copy it is if this is interrupted.
+                // Reverse order deletes the markers last. After an interruption they still identify the copy as this
+                // cluster's.
                 keys.sort(Comparator.reverseOrder());
             } else {
                 gone.forEach(writer -> keys.add(copy.getKey().control() + writer));

@@ -26,24 +26,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the restore points of one writer into one full copy. Used by one thread, except where noted.
+ * Writes restore points into one full copy, under one writer id. Used by one thread, except where noted.
  *
- * <p>A restore point is made in three steps. The cluster makes a {@link Cut}. Each {@link PartitionCopy} is brought up
- * to its offsets in the cut. Then a manifest names the offsets and the objects. The manifest is stored last, so it
- * never names anything that was not stored, and an interruption at any time leaves only objects that nothing refers to.
+ * <p>A restore point is made in three steps. The cluster makes a {@link Cut}. Each {@link PartitionCopy} uploads its
+ * records up to the end offset in the cut. Then a manifest is stored that lists the offsets and the objects. The
+ * manifest is stored last, so it never refers to an object that was not stored, and an interruption at any time leaves
+ * only unreferenced objects.
  *
- * <p>Records can be deleted or compacted between the cut and the time at which they are read. The cut is then dropped
- * for a new one, which needs only the few records that were appended meanwhile. While no restore point comes about, for
- * instance during the first copy, manifests that are marked as incomplete preserve the progress for the next writer.
+ * <p>Records can be deleted or compacted between the cut and the time at which they are read. The writer then makes a
+ * new cut. It keeps what it has uploaded, so it usually needs only the records that were appended meanwhile. When a
+ * restore point takes long, for instance during the initial copy, the writer periodically stores a manifest that is
+ * marked as incomplete. That is not a restore point, but it lets the next writer resume the copy.
  */
 public final class BackupWriter {
 
     private static final int CUTS_MAX = 10;
 
-    /** A topic that is deleted after a cut can't be read, but a log that is unreadable twice is not retried at once. */
+    /**
+     * If a partition is unavailable, {@link #storeRestorePoint} fails once it has made this many cuts. One retry is
+     * needed because the topic may just have been deleted after the first cut.
+     */
     private static final int UNREADABLE_CUTS_MAX = 2;
 
-    /** The number of partitions that are copied between two chances to store the progress. */
+    /** The maximum number of partitions in one round of uploads. Progress can only be stored between two rounds. */
     private static final int PARTITIONS_IN_TURN = 64;
 
     private static final int OBJECTS_IN_TURN = 2;
@@ -62,13 +67,13 @@ public final class BackupWriter {
     private boolean busy;
 
     /**
-     * How a writer works.
+     * The configuration and the collaborators of a writer.
      *
-     * @param threads copy partitions in parallel
-     * @param progressInterval how long it goes without a manifest before it stores its progress
-     * @param chainAgeMax the maximum time that a chain of manifests spans
+     * @param threads copies partitions in parallel
+     * @param progressInterval the time since the last manifest after which an incomplete manifest is stored
+     * @param chainAgeMax the maximum time from a full manifest to the last delta that depends on it
      * @param nanos a monotonic clock
-     * @param gaps receives the announcements of deleted topics
+     * @param gaps finds the records that were deleted before a restore point contained them
      * @param beforeManifest called before each manifest is stored; it throws to prevent that
      */
     public record Options(
@@ -97,17 +102,18 @@ public final class BackupWriter {
         void check() throws IOException;
     }
 
-    /** What the copies of all partitions use. */
+    /** The collaborators that all {@link PartitionCopy} instances of a writer share. */
     record Context(BackupStore store, String writer, ClusterSource source, Folding folding, LongSupplier nanos) {}
 
     /** A cut with the times at which it began and was complete, in ms since the epoch. */
     private record Timed(Cut cut, long startedMs, long timeMs) {}
 
     /**
-     * Creates a writer whose marker is stored.
+     * Creates a writer. Callers must have stored its {@code WriterMarker} already.
      *
-     * @param progress the newest manifest in the copy, whose objects are reused as far as the logs continue them
-     * @param newest the newest restore point in the copy
+     * @param progress the newest manifest in the full copy, complete or not. Its objects are reused for each partition
+     *     whose log continues the stored records
+     * @param newest the newest restore point in the full copy
      */
     public BackupWriter(
             BackupStore store,
@@ -137,17 +143,20 @@ public final class BackupWriter {
         return pendingBytes;
     }
 
-    /** Whether a partition has recently filled a whole object, so that {@link #storeFullObjects} is worthwhile. */
+    /**
+     * Whether a partition has had enough pending records to fill an object since {@link #storeRestorePoint} was last
+     * called. If so, {@link #storeFullObjects} is worthwhile.
+     */
     public boolean isBusy() {
         return busy;
     }
 
-    /** Makes the next restore point independent of the stored objects of a partition. */
+    /** Makes the next restore point upload a partition again from its start, instead of reusing its stored objects. */
     public void copyAgain(PartitionId partition) {
         copies.remove(partition);
     }
 
-    /** Makes the next restore point independent of the stored manifests. */
+    /** Makes the next manifest a full one instead of a delta, so that it does not depend on earlier manifests. */
     public void restartChain() {
         chain.restart();
     }
@@ -155,15 +164,15 @@ public final class BackupWriter {
     /**
      * Stores a restore point that has every record that was acknowledged before the call.
      *
-     * @param reason why it is made out of turn, or empty
-     * @throws IOException if the store fails or a partition is unavailable. Another call continues the work
+     * @param reason why an unscheduled restore point was requested; empty for a scheduled one
+     * @throws IOException if the store fails or a partition is unavailable. The next call resumes the work
      */
     public RestorePoint storeRestorePoint(String reason) throws IOException {
         busy = false;
         for (int cuts = 1; ; cuts++) {
             var current = nextCut();
             if (cuts == 1) {
-                // One at a time, because the restore point waits for it.
+                // At most one outgrown partition is uploaded again per restore point, because that delays it.
                 copies.values().stream()
                         .filter(PartitionCopy::isOutgrown)
                         .findFirst()
@@ -208,7 +217,7 @@ public final class BackupWriter {
         return timed;
     }
 
-    /** Lets the partitions take turns, so that a large one does not keep the others from being stored. */
+    /** Uploads the partitions round-robin, so that a large one does not starve the others. */
     private void copy(Timed current, Predicate<PartitionCopy> wanted) throws IOException {
         var queue = current.cut.extents().stream()
                 .map(extent -> Objects.requireNonNull(copies.get(extent.id())))
@@ -233,7 +242,10 @@ public final class BackupWriter {
         }
     }
 
-    /** Returns or throws only when all tasks have ended, because they own their partitions until then. */
+    /**
+     * Runs one round of uploads in parallel. It waits for all tasks even if one fails, because each task has exclusive
+     * use of its {@link PartitionCopy} until it completes.
+     */
     private void takeTurn(List<PartitionCopy> turn, Predicate<PartitionCopy> wanted) throws IOException {
         long sequence = chain.sequence();
         var failure = new AtomicReference<@Nullable Exception>();
@@ -259,7 +271,7 @@ public final class BackupWriter {
         }
     }
 
-    /** Why the copies are not the state at a cut; empty if they are. */
+    /** Returns the reasons why the stored records do not form a restore point at this cut; empty if they do. */
     private List<String> problems(Cut current) {
         var problems = new ArrayList<>(current.problems());
         var names = current.metadata().names();
@@ -284,7 +296,10 @@ public final class BackupWriter {
         }
     }
 
-    /** Stores a manifest that is not a restore point, if records were stored since the last manifest. */
+    /**
+     * Stores an incomplete manifest, from which a later writer can resume. Does nothing if no upload was attempted
+     * since the last manifest.
+     */
     public void storeProgress() throws IOException {
         if (cut != null && progressed) {
             var problems = problems(cut.cut);

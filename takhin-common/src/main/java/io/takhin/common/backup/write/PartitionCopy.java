@@ -10,16 +10,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the stored copy of one partition up to a cut, one object at a time. Used by one thread at a time.
+ * Uploads the records of one partition up to its end offset in a cut, one object at a time. The <em>copy</em> is the
+ * list of the partition's objects in the store. Used by one thread at a time.
  *
- * <p>The copy is only extended while the log provably continues it: the batch before the next offset must have the
- * checksum that was stored, and no record after it may be missing. Otherwise the log may belong to another history (a
- * recovery has lost records, or this cluster is a clone), or compaction may have removed a tombstone or an abort marker
- * that belongs to stored records. The partition is then copied again from its start. The exception is a log that this
- * writer has followed itself, in the same data group, so recently that compaction can't have removed a tombstone yet.
+ * <p>The copy is extended if the log provably continues it: the log's batch that ends at the copy's end offset has the
+ * same checksum as the last stored batch, and the records read after it have no gaps in their offsets. Another checksum
+ * means that the log may have diverged, because a recovery has lost records or this cluster is a clone. A gap means
+ * that compaction may have removed a tombstone or an abort marker that applies to stored records. In both cases the
+ * partition is copied again from its start.
  *
- * <p>Records that were missing in a read may have been replaced by records after the cut. The copy is then valid for
- * any later cut, but not for this one.
+ * <p>Neither condition is required if this writer has already verified or begun the copy in the partition's current
+ * data group, and the copy was either begun for this cut or was up to date less than half of
+ * {@code delete.retention.ms} ago. The log then can't have diverged, and compaction can't have removed a tombstone that
+ * the copy needs.
+ *
+ * <p>If a read has gaps, compaction may have removed records in favor of newer ones that lie beyond the cut. The copy
+ * would have neither value of such a key. It is then not valid for this cut, but becomes valid once it has been
+ * extended to a later one.
  */
 final class PartitionCopy {
 
@@ -31,7 +38,7 @@ final class PartitionCopy {
     private final PartitionId id;
     private StoredPartition stored;
 
-    /** The data group in which this writer has seen the log continue the copy. */
+    /** The data group in which this writer has begun the copy or verified that the log continues it, if any. */
     private int verifiedGroup = UNVERIFIED;
 
     /** Every tombstone that the copy lacks was appended after this time; null if that is unknown. */
@@ -60,9 +67,10 @@ final class PartitionCopy {
     }
 
     /**
-     * Sets the offsets to reach.
+     * Sets the offsets to reach for a new cut, and drops objects before the log's start offset. Discards the copy if
+     * the log's start or end offset is lower than the copy's, because the log must then have been replaced.
      *
-     * @param nanos when the cut began
+     * @param nanos when the cut began, on the monotonic clock
      */
     void aim(Cut.Extent extent, long nanos) {
         target = extent;
@@ -79,7 +87,7 @@ final class PartitionCopy {
         reached();
     }
 
-    /** Whether a new copy would free much of the store. */
+    /** Whether compaction has made the log so much smaller than the copy that uploading it again is worthwhile. */
     boolean isOutgrown() {
         return target.compacted() && stored.recordBytes() > Math.max(OUTGROWN_BYTES, 2 * target.sizeBytes());
     }
@@ -103,17 +111,21 @@ final class PartitionCopy {
         return offsets == 0 ? 0 : Math.round((double) target.sizeBytes() * (target.end() - stored.end()) / offsets);
     }
 
-    /** Why the log could not be read. */
+    /** Returns why the log could not be read for this cut; empty if no read has failed. */
     Optional<String> problem() {
         return Optional.ofNullable(problem);
     }
 
-    /** Whether the copy is only valid for a later cut. */
+    /** Whether a read for this cut had gaps or may have come from a replaced log, so that a later cut is needed. */
     boolean needsLaterCut() {
         return holes;
     }
 
-    /** Called if the log may have been replaced since the cut. */
+    /**
+     * Handles a log that may have been replaced since the cut, for example because the partition is now in another data
+     * group. The next step must verify the copy again, and what was read for this cut needs a later cut. A copy that
+     * had gaps in this cut is discarded.
+     */
     void replaced() {
         if (holes) {
             restart();
@@ -122,7 +134,10 @@ final class PartitionCopy {
         verifiedGroup = UNVERIFIED;
     }
 
-    /** Stores the next object. */
+    /**
+     * Uploads the next object, or only verifies the last stored batch if no records remain. Discards the copy if the
+     * log does not continue it. A log that can't be read is reported by {@link #problem}, not by an exception.
+     */
     void step(BackupWriter.Context context, long sequence) throws IOException {
         var result = context.source()
                 .upload(context.store(), new Upload(id, stored.end(), target.end(), context.writer(), sequence));
