@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Asks each node for the clients that sent it requests without a login. */
+/** Queries each node for the clients that sent it requests without a login. */
 record AnonymousClientQuery(Clients clients) {
 
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(5);

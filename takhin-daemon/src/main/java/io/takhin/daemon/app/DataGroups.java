@@ -3,7 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.config.RaftConfig;
 import io.takhin.daemon.cluster.RaftOptions;
 
-/** The permanent number of data groups of a new cluster. */
+/** The number of data groups with which a new cluster starts. Splits may add more later. */
 final class DataGroups {
 
     /** With fewer cores, the overhead of several groups exceeds the benefit of a second leader. */

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /**
  * Converts the data directory of a standalone node to that of a cluster's only voter. The partition logs stay in place;
- * Raft logs and checkpoints with the state of the command log are written next to them.
+ * Raft logs and snapshots with the state of the command log are written next to them.
  *
  * <p>Writing {@code node.json} commits the conversion. Until then the directory can be started standalone. A conversion
  * that was interrupted at any step can be repeated.
@@ -45,7 +45,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
     enum Step {
         /** The partition logs are recovered and flushed. */
         LOGS_RECOVERED,
-        /** The checkpoints of all Raft groups are written. */
+        /** The snapshots of all Raft groups are written. */
         SNAPSHOTS_WRITTEN,
         /** The Raft logs are written. */
         RAFT_LOGS_WRITTEN,

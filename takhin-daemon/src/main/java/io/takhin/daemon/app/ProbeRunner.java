@@ -21,16 +21,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Regularly does what clients do, and reports what fails, so that the health rests on observation and not only on what
- * the parts of the node believe. One thread runs the checks one after the other; all methods are thread-safe.
+ * Runs the checks of the client probe, in which the node does what its clients do: it connects to its listeners,
+ * commits an entry and reads a partition, for example. The health report thus reflects observed behavior, and not only
+ * the status that components report about themselves. One thread runs the checks sequentially. The other methods are
+ * thread-safe.
  *
- * <p>While the node is not ready, every check would fail for that reason, so only the readiness is checked.
+ * <p>A check that passes runs every ten seconds, and one that fails every second. A certain failure is reported
+ * immediately. One that an election could cause is reported only if it persists; see {@link CheckState}. While the node
+ * is not ready, every check would fail for that reason, so only readiness is checked, and the results of the other
+ * checks are discarded.
  */
 final class ProbeRunner implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRunner.class);
 
-    /** A run that takes longer is blocked where no timeout applies, such as in a system call. */
+    /**
+     * A check that runs longer than this is reported as failed, although it has not returned. It must be blocked where
+     * no timeout applies, such as in a system call.
+     */
     private static final Duration RUN_MAX = Duration.ofSeconds(40);
 
     private final Supplier<ClusterView> cluster;
@@ -50,7 +58,7 @@ final class ProbeRunner implements AutoCloseable {
         this.nanoTime = nanoTime;
     }
 
-    /** Sets the checks, before the node reports that it is ready. */
+    /** Sets the checks, and adds the one for readiness. Callers must do so before the node reports that it is ready. */
     void use(List<ProbeCheck> all) {
         checks = Stream.concat(Stream.of(readiness), all.stream()).toList();
     }
@@ -60,7 +68,10 @@ final class ProbeRunner implements AutoCloseable {
         var _ = thread.scheduleWithFixedDelay(this::runDue, 0, CheckState.RETRY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Completes when each check has run once; at once if the node has not got so far in its start. */
+    /**
+     * Completes after the first round of checks, which omits all but readiness if the node is not ready, or when the
+     * runner is closed. The result is already complete if {@link #use} has not been called yet.
+     */
     CompletableFuture<Void> firstRound() {
         return checks.isEmpty() ? CompletableFuture.completedFuture(null) : firstRound;
     }
@@ -129,7 +140,7 @@ final class ProbeRunner implements AutoCloseable {
         return Optional.ofNullable(states.get(check.name())).flatMap(CheckState::reported);
     }
 
-    /** The failures, as reasons of the health. That this node is not ready is not among them. */
+    /** Returns a reason for the health report for each failing check, except readiness; see {@link #notReady}. */
     List<Health.Reason> reasons() {
         return checks.stream()
                 .filter(check -> !check.equals(readiness))
@@ -137,7 +148,7 @@ final class ProbeRunner implements AutoCloseable {
                 .toList();
     }
 
-    /** Why this node has not been ready for some time, for the health on other nodes. */
+    /** Returns why this node is not ready, once that has persisted. Other nodes show it in their health reports. */
     Optional<Health.Reason> notReady() {
         return failure(readiness)
                 .filter(_ -> !cluster.get().ready())
@@ -151,7 +162,9 @@ final class ProbeRunner implements AutoCloseable {
                 .toList();
     }
 
-    /** Starts no more checks. One in progress is not interrupted, because that would close the files that it reads. */
+    /**
+     * Stops scheduling checks. A running check is not interrupted, because that would close the files that it reads.
+     */
     @Override
     public void close() {
         thread.shutdown();

@@ -46,7 +46,7 @@ public interface Backend extends RecordBatches, Partitions, Metadata, AutoClosea
 
     /**
      * Transfers all leadership to other nodes, as far as possible within a few seconds. Called before the listeners
-     * stop, so that their clients are told the new leaders.
+     * stop, so that their clients learn the new leaders.
      */
     default void handOver() {}
 

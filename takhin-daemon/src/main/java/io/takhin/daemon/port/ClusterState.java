@@ -34,7 +34,7 @@ public interface ClusterState {
     ClusterView cluster();
 
     /**
-     * Asks the other nodes for their status. Completes within a few seconds, when {@link #cluster} no longer reports a
+     * Requests the status of the other nodes. Completes within a few seconds, when {@link #cluster} no longer reports a
      * node as alive that had crashed or hung before the call.
      */
     default CompletableFuture<Void> confirmMembers() {

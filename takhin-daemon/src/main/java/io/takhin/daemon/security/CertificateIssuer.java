@@ -38,7 +38,7 @@ final class CertificateIssuer {
 
     private CertificateIssuer() {}
 
-    /** Creates the self-signed certificate of an authority. */
+    /** Creates the self-signed certificate of a CA. */
     static X509Certificate authority(String name, PublicKey key, PrivateKey signer, Instant now, Duration validity) {
         var subject = new X500Principal("CN=" + name);
         return sign(signer, () -> {

@@ -29,7 +29,7 @@ public final class ScramPasswords implements PasswordKeys {
             ScramMechanism.SCRAM_SHA_256.mechanismName(),
             new ScramKeys(encoded(new byte[16]), encoded(new byte[32]), "", ScramKeys.ITERATIONS_MIN));
 
-    /** Few, because logins must leave processors to requests. */
+    /** The number is small, so that logins leave CPU time for requests. */
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 1, 4);
 
     @Limit(of = "Passwords that wait to be hashed", value = "further logins fail with OVERLOADED and can be retried")

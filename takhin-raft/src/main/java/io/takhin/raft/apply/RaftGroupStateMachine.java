@@ -88,12 +88,12 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     private final AppliedIndex appliedIndex = new AppliedIndex();
 
     /**
-     * The first index of the leader's log at the start of a completed copy that Ratis has not registered yet; -1 for
-     * none.
+     * The first index in the leader's log, as given in the notification that started the last completed snapshot copy;
+     * -1 if there is none, or once Ratis has registered that snapshot. See {@link #pendingInstall}.
      */
     private volatile long copiedFor = -1;
 
-    /** The state machine of a group whose machine has loaded its newest snapshot. */
+    /** Creates the state machine of a Raft group. Callers must have loaded the newest snapshot into the machine. */
     public RaftGroupStateMachine(UUID id, Parts parts) {
         this.id = id;
         this.machine = parts.machine;
@@ -125,12 +125,14 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         return id;
     }
 
-    /** The group's name in messages and directory names. */
+    /** The Raft group's name in messages and directory names. */
     public String name() {
         return snapshotter.group();
     }
 
-    /** Appends entries to the log of this node's replica, which must lead. */
+    /**
+     * Returns the submitter through which entries are proposed. It accepts them only while this replica is the leader.
+     */
     public LocalSubmitter submitter() {
         return submitter;
     }
@@ -187,8 +189,8 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Tries to recover offline parts of the group on this node, unless another node's snapshot is being copied. Blocks;
-     * called by one thread at a time.
+     * Lets the machine try to recover the parts of its state that have failed on this node, such as offline partition
+     * logs. Does nothing while a snapshot is being installed. Blocks; called by one thread at a time.
      */
     public void recover() throws IOException {
         if (state.isCopying()) {
@@ -212,15 +214,16 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Applies all entries in the log, committed or not. Only for a group that has lost its majority and is not used
-     * again: this replica may differ from the others afterwards. Blocks.
+     * Applies all entries in the log, committed or not. Callers may use this only for a Raft group that has permanently
+     * lost its majority and is being replaced, because this replica may diverge from the others. Blocks.
      */
     public void applyUncommitted() throws IOException {
         state.applyAhead(history(), logEnd().index());
     }
 
     /**
-     * Returns the index up to which Ratis may purge its log: that of the newest snapshot, or of one that a peer copies.
+     * Returns the index up to which Ratis may purge its log. It is that of the newest snapshot, or of an older one
+     * while a follower is installing it, because the follower will need the entries after it.
      */
     @Override
     public long takeSnapshot() {
@@ -366,7 +369,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         if (allServer) {
             events.stopped(id);
         } else {
-            // The only other cause: an election in which the node learned that it is not a member.
+            // Ratis shuts down a single Raft group only if an election has shown that this node is not a member.
             events.excluded(id);
         }
     }

@@ -18,13 +18,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * feature level, for instance while it joins. That is a Ratis client request for a stale read, whose content is
  * {@code u8 kind | content}.
  *
- * @param kind what it asks for
+ * @param kind the type of the request
  * @param group the Raft group that it concerns
  * @param content its content, from position to limit
  */
 public record PeerMessage(Kind kind, UUID group, ByteBuffer content) {
 
-    /** What a message asks for. */
+    /** The type of a request. */
     public enum Kind {
         /** A request for information about the node or its replica, in JSON. */
         QUERY(1, PeerFrameType.QUERY),

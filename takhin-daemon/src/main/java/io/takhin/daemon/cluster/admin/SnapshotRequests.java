@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Writes snapshots on request: asks each node for its applied index, then polls until a snapshot on disk includes it.
- * Entries are applied meanwhile. Blocks the caller.
+ * Writes snapshots on request: requests the applied index of each node, then polls until a snapshot on disk includes
+ * it. Entries are applied meanwhile. Blocks the caller.
  */
 record SnapshotRequests(RaftGroups groups, DataGroupLocations locations, Peers peers) {
 

@@ -18,7 +18,8 @@ import java.util.zip.CRC32C;
 /**
  * Copies the records that this node's log of one partition lacks from another replica, up to the end offset that a
  * snapshot records for the partition. It is used to install the leader's snapshot, and to recover an offline replica.
- * In the second case {@code leader} can be any other member.
+ * In the second case {@code leader} can be any other member. Below, the <em>source</em> is that replica, and the
+ * <em>target</em> is the state of the partition in the snapshot.
  *
  * <p>Partition logs contain only committed records, so two replicas never disagree about an offset, and there is
  * nothing to compare. {@link #run} first aligns the local log: it truncates records beyond the target's end, and
@@ -30,8 +31,9 @@ import java.util.zip.CRC32C;
  * the log ends exactly at the target's end offset, even if the source has deleted or compacted the last records
  * meanwhile, because the Raft log continues from there. Nothing is synced here; the caller's next snapshot does that.
  *
- * <p>An {@link UnreachableException} means that the source did not reply. Any other failure concerns only this
- * partition. {@link Responder} is the source's side of the protocol.
+ * <p>An {@link UnreachableException} means that a request to the source failed, which includes an error reply, and the
+ * caller may retry later. Any other failure concerns only this partition. {@link Responder} is the source's side of the
+ * protocol.
  */
 record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
 
@@ -40,17 +42,17 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
 
     private static final int CRC_BYTES = 4;
 
-    /** Start offset reported for a partition that the leader has dropped since the snapshot. */
+    /** Start offset reported for a partition that the source has dropped since the snapshot. */
     private static final long DROPPED = -1;
-    /** Start offset reported for a partition whose replica on the peer is offline. */
+    /** Start offset reported for a partition whose replica on the source is offline. */
     private static final long OFFLINE = -2;
     /**
-     * Start offset reported for a partition that the peer no longer has, because it moved to another data group or
+     * Start offset reported for a partition that the source no longer has, because it moved to another data group or
      * node.
      */
     private static final long MOVED = -3;
 
-    /** The peer is unreachable; the partition itself has no problem. */
+    /** A request to the source has failed, either without a reply or with an error. The local log has no problem. */
     static final class UnreachableException extends IOException {
 
         private static final long serialVersionUID = 1;
@@ -60,7 +62,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         }
     }
 
-    /** Fails if the peer does not have the partition, for example because it has not opened the topic yet. */
+    /** Fails if the source does not have the partition, for example because it has not opened the topic yet. */
     void requirePresent() throws IOException {
         long start = leaderStart();
         if (start < 0) {
@@ -69,7 +71,10 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         }
     }
 
-    /** Empties a log, so that {@link #run} copies all records. Does nothing if the peer can't provide them. */
+    /**
+     * Empties a log, so that {@link #run} copies all records. Throws and leaves the log unchanged if the source is
+     * unreachable, or its replica is offline or has moved.
+     */
     void empty(ReplicaLog log, PartitionState target) throws IOException {
         log.resetTo(firstOffset(target));
     }
@@ -91,7 +96,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
     }
 
     /**
-     * The first offset to copy. Records that the leader has deleted since the snapshot are not needed; later ones come
+     * The first offset to copy. Records that the source has deleted since the snapshot are not needed; later ones come
      * through the Raft log.
      */
     private long firstOffset(PartitionState target) throws IOException {
@@ -103,8 +108,8 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
             throw new IOException("the replica of partition " + partition + " to copy from has moved to another node or"
                     + " data group");
         }
-        // The topic has been deleted. Only the end offset matters until the entry that drops it is applied here as
-        // well.
+        // DROPPED means that the topic has been deleted. Its records are not needed, and only the end offset matters
+        // until the entry that drops the topic is applied here as well.
         return leaderStart == DROPPED
                 ? target.endOffset()
                 : Math.min(Math.max(leaderStart, target.startOffset()), target.endOffset());
@@ -141,7 +146,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         }
     }
 
-    /** Complete batches from an offset on. */
+    /** Fetches whole batches from an offset on, and verifies the checksum of the chunk. */
     ByteBuffer records(long from) throws IOException {
         var chunk = ByteBuffer.wrap(
                 query(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES)));

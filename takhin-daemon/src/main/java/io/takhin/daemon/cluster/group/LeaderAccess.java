@@ -21,7 +21,7 @@ interface LeaderAccess {
     /** Whether this node leads and has applied all entries of earlier terms. */
     boolean leads();
 
-    /** Whether the replica behind this access has been removed, so that retries are useless. */
+    /** Whether the replica that this object accesses has been removed, so that retries are useless. */
     default boolean isGivenUp() {
         return false;
     }

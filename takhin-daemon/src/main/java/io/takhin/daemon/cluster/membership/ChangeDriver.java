@@ -48,8 +48,8 @@ public final class ChangeDriver {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * During a rollback, how long a Raft group may refuse the change because it is still staging a node. Its leader is
-     * then made to step down.
+     * During a rollback, a leader that fails to change its members is assumed to be still staging a node, and is made
+     * to step down. This is the minimum time from the start of the rollback, or the previous step-down, until then.
      */
     private static final long REFUSED_NANOS_MAX = 2_000_000_000L;
 
@@ -64,7 +64,7 @@ public final class ChangeDriver {
     private long sinceNanos;
     private String delay = "";
 
-    /** Carries out the change in {@code metadata}. */
+    /** Creates a driver for the changes that are stored in {@code metadata}. */
     public ChangeDriver(RaftGroups groups, MemberMonitor monitor, MetadataClient metadata, Clock clock) {
         this.groups = groups;
         this.monitor = monitor;

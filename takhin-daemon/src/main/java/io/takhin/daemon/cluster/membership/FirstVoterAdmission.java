@@ -76,8 +76,8 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
     }
 
     /**
-     * Asks until there is a result or {@code closed} completes. {@code waitsFor} receives a message for users about the
-     * current wait.
+     * Repeats the request until there is a result or {@code closed} completes. {@code waitsFor} receives a message for
+     * users about the current wait.
      *
      * @throws IOException if the Raft address can't be listened on or the directory can't be written
      */

@@ -53,7 +53,7 @@ public record JoinClient(
     }
 
     /**
-     * Checks the node and then tells it to join the cluster.
+     * Checks the node and then sends it the request to join the cluster.
      *
      * @param dataGroups the number of data groups
      * @param placed whether the node gets them one by one, instead of all

@@ -41,7 +41,7 @@ public final class JoinListener implements PeerMessageHandler {
     }
 
     /**
-     * Waits on the node's Raft address until a member tells it which cluster to join, or until {@code closed}
+     * Waits on the node's Raft address until a member sends the id of the cluster to join, or until {@code closed}
      * completes; false in that case.
      *
      * @param options the node's options; cluster and groups are ignored

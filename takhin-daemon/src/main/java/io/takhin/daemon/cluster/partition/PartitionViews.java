@@ -53,7 +53,7 @@ public record PartitionViews(PartitionLookup partitions, DataGroupLocations loca
 
     /**
      * A new leader is reported before it serves requests, because appends can wait for it: a client that gets no leader
-     * would back off before it asks again. A leader that has not opened the partition yet is not reported, because it
+     * would back off before it retries. A leader that has not opened the partition yet is not reported, because it
      * could not accept appends.
      */
     public Outcome<PartitionReplicas> replicas(PartitionId id) {

@@ -29,17 +29,17 @@ import java.util.Objects;
  * Every step is idempotent and harmless if it comes late. After a failure, this node or the next metadata leader simply
  * starts again from the first one.
  *
- * <p>The same steps replace a data group that has permanently lost its majority. Such a source can't commit a release,
- * so the state is taken from its surviving replica instead.
+ * <p>The same steps replace a data group that has permanently lost its majority, in which case acknowledged records may
+ * be lost. Such a source can't commit a release, so the state is taken from its surviving replica instead.
  *
- * @param groups reaches the data groups
+ * @param groups sends requests to the data groups
  */
 public record Regrouper(DataGroups groups) {
 
     /** Requests to data groups. They block, and throw if the outcome is unknown. */
     public interface DataGroups {
 
-        /** Commits a command in a group. */
+        /** Commits a command in a data group. */
         CommandReply command(int group, DataCommand command) throws IOException;
 
         /**
@@ -56,10 +56,10 @@ public record Regrouper(DataGroups groups) {
     }
 
     /**
-     * Transfers the state of the partitions, and returns the command that completes the regrouping. The caller proposes
-     * it.
+     * Transfers the state of the partitions, and returns the command that completes the regrouping. The caller must
+     * propose it to the metadata group.
      *
-     * @param metadata the metadata at {@code metadataIndex}, which has this regrouping
+     * @param metadata the metadata image at {@code metadataIndex}, which contains this regrouping
      */
     public MetadataCommand run(Regrouping regrouping, MetadataImage metadata, long metadataIndex) throws IOException {
         var from = metadata.control().placed(regrouping.from()).orElseThrow();

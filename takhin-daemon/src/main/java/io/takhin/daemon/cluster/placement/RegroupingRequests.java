@@ -30,8 +30,8 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
     private static final Duration POLL = Duration.ofMillis(20);
 
     /**
-     * How long the remaining members are waited for once a majority has its snapshot. A member that is left behind may
-     * have to copy records later.
+     * How long the remaining members are waited for once a majority has its snapshot. A member that still lags may have
+     * to copy records later.
      */
     private static final Duration GRACE = Duration.ofMillis(300);
 

@@ -43,11 +43,12 @@ import org.jspecify.annotations.Nullable;
  * calls hand over half of the parent's partitions in steps, each a {@link Regrouping}, which copies no records. If no
  * group has two partitions to divide, empty groups are added instead.
  *
- * <p>The plans keep these invariants. Nothing is planned during a membership change. Only one split runs at a time, and
- * neither its parent nor its child moves meanwhile. Moves that only improve the balance wait until all splits are done,
- * while repairs of other groups do not. A data group without a leader keeps its placement, because only its leader
- * could carry out a move. A new group starts in a term above that of all others, so the leader epoch of a partition
- * never decreases.
+ * <p>The plans keep these invariants. No move or split is planned during a membership change. Only one split runs at a
+ * time, and neither its parent nor its child moves meanwhile. Moves that only improve the balance wait until all splits
+ * are done, while repairs of other groups do not. If balancing is disabled, no split starts, and replicas move only off
+ * nodes that are being emptied. After a manual reassignment, no split starts either, but repairs continue. A data group
+ * without a leader keeps its placement, because only its leader could carry out a move. A new group starts in a term
+ * above that of all others, so the leader epoch of a partition never decreases.
  *
  * <p>The view may be outdated. That is safe because each placement has a version, and {@link PlacementMachine} rejects
  * a command that is based on an old one.
@@ -70,7 +71,7 @@ public final class PlacementPlanner {
     private final List<DataGroupState> states;
 
     /**
-     * Plans for a cluster.
+     * Creates a planner for the current view of a cluster.
      *
      * @param voters all voters
      * @param states returns the state of a data group by its number
@@ -284,10 +285,12 @@ public final class PlacementPlanner {
     }
 
     /**
-     * The group that replaces one that has lost its majority.
+     * Returns the first placement of the data group that replaces one that has permanently lost its majority. The new
+     * group is a child of the lost one, and takes over all of its partitions.
      *
-     * @param survivor the node whose records it continues with; empty for none
-     * @return empty if there is no survivor and no node can get the group
+     * @param survivor the node whose replica provides the records, which becomes the new group's only member; empty if
+     *     the partitions continue without records
+     * @return empty if there is no survivor and no node can get a replica
      */
     public Optional<DataGroupPlacement> replacement(DataGroupPlacement lost, Optional<Integer> survivor) {
         return Optional.of(survivor.map(List::of).orElseGet(() -> placer().choose(lost.replicas())))
@@ -362,7 +365,9 @@ public final class PlacementPlanner {
         return moves;
     }
 
-    /** How long the copies of some moves take at least, in ms, if each node copies this many bytes per second. */
+    /**
+     * Returns a lower bound for the duration of some moves, in ms, if each node receives this many bytes per second.
+     */
     public static long copyMs(List<PlacementMove> moves, long bytesPerSecond) {
         var byNode = new HashMap<Integer, Long>();
         moves.forEach(move -> move.adding().forEach(node -> byNode.merge(node, move.sizeBytes(), Long::sum)));

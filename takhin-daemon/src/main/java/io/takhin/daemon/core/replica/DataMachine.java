@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Nothing is written here: the result has the next image, the reply, and the {@link LogEffect}s that the caller must
  * apply to the partition logs.
  *
- * <p>The function is pure and total. It reads no clock, file or configuration, so the same image and entry give the
+ * <p>{@link #apply} is pure and total. It reads no clock, file or configuration, so the same image and entry give the
  * same result on every replica and in every replay. An entry that can't be parsed or decided is skipped and changes
  * nothing. The only exception that it throws is for a feature level that this release does not support.
  */
@@ -86,7 +86,10 @@ public final class DataMachine {
         };
     }
 
-    /** Decides an append entry that has been read, or was never encoded. */
+    /**
+     * Decides an append entry in its parsed form. A standalone node calls this directly, without encoding the entry.
+     * Unlike {@link #apply}, it does not catch exceptions.
+     */
     public static Applied append(DataGroupImage image, int leaderEpoch, AppendEntry entry) {
         var next = image;
         var effects = new ArrayList<LogEffect>(entry.items().size());
@@ -137,7 +140,10 @@ public final class DataMachine {
         return null;
     }
 
-    /** Decides a command that has been read, or was never encoded. */
+    /**
+     * Decides a command in its parsed form. A standalone node calls this directly, without encoding the command. Unlike
+     * {@link #apply}, it does not catch exceptions.
+     */
     public static Applied command(DataGroupImage image, long index, DataCommand command) {
         return switch (command) {
             case DataCommand.PlaceTopic(var topic, var metadataIndex) ->
@@ -204,7 +210,8 @@ public final class DataMachine {
             if (before.topic(topic.id())
                     .filter(known -> known.metadataIndex() > adopted.metadataIndex())
                     .isPresent()) {
-                // A late repetition: its topic lacks the partitions that were adopted since.
+                // This is a delayed retry of an earlier Adopt. Its description of the topic is outdated, and would
+                // remove the partitions that were adopted since.
                 continue;
             }
             var missing = adopted.partitions().stream()

@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * and not at all after a tombstone. Records of open transactions count in addition until the transaction ends.
  * Thread-safe.
  *
- * <p>Keys are told apart by hashes, which clients can't predict.
+ * <p>Keys are distinguished by hashes, which clients can't predict.
  */
 final class PartitionSizes {
 

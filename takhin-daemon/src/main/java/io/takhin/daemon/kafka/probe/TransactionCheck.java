@@ -130,7 +130,7 @@ public final class TransactionCheck implements ProbeCheck.Action {
                                 producer -> producer.txnStartOffset().getAsLong()));
         if (oldest.isPresent() && !isCoordinated(oldest.get().producerId(), name, id.partition())) {
             long offset = oldest.get().txnStartOffset().getAsLong();
-            // The transaction may have ended while the coordinators were asked.
+            // The transaction may have ended while the coordinators were queried.
             if (Leadership.status(backend, id)
                     .filter(status -> status.lastStableOffset() <= offset)
                     .isPresent()) {

@@ -109,7 +109,7 @@ final class EndTxnRules {
     private static Verdict retried(Txn txn, Caller caller, TransactionResult result, long freshId, long nowMs) {
         if (decided(txn) == result) {
             // The answer contains the producer's next epoch. The one reserved for fencing has no successor, so that its
-            // transactions could not be told from each other (KAFKA-20090).
+            // transactions could not be distinguished from each other (KAFKA-20090).
             boolean reserved = txn.producer().epoch() == Short.MAX_VALUE && !txn.preparing();
             if (!reserved) {
                 return repeated(txn);

@@ -39,7 +39,7 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
     /**
      * Creates a gate.
      *
-     * @param participation asks the coordinators
+     * @param participation queries the coordinators
      */
     public TransactionGate(Partitions backend, Participation participation) {
         this.backend = backend;
@@ -182,7 +182,7 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
             } else {
                 checks.remove(key, check);
                 refused.addAll(check.waiting);
-                // Threads that still refer to this object will ask again.
+                // Threads that still refer to this object will repeat the request.
                 check.requested = false;
             }
             check.waiting.clear();

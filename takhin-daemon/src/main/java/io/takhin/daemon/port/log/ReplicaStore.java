@@ -67,7 +67,7 @@ public interface ReplicaStore extends LogStore {
     /** Handles damage that a read or a background check has found. */
     @FunctionalInterface
     interface DamageHandler {
-        /** Returns whether the log is repaired; otherwise users are told to do it. Must not block. */
+        /** Returns whether the log is repaired; otherwise an operator has to repair it. Must not block. */
         boolean repairs(PartitionId partition, IOException damage);
     }
 
