@@ -68,7 +68,12 @@ public record ClusterVerifyCommand(Clients clients) implements Command {
                     .map(row -> row.group().group() + " on node "
                             + row.replica().node() + ": " + row.replica().problem())
                     .collect(Collectors.joining("; "));
-            throw TakhinException.of(ErrorCode.CONDITION_FALSE, "replicas differ: " + which);
+            // Other problems, such as a node that does not answer, say nothing about the replica's content.
+            boolean differ =
+                    differing(reply).anyMatch(row -> row.replica().problem().endsWith(" differs"));
+            throw TakhinException.of(
+                    ErrorCode.CONDITION_FALSE,
+                    (differ ? "replicas differ: " : "replicas could not be compared: ") + which);
         }
     }
 }

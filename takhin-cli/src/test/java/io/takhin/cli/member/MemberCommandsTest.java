@@ -193,6 +193,23 @@ class MemberCommandsTest {
     }
 
     @Test
+    void doesNotSayThatAReplicaDiffersWhenItDoesNotAnswer() {
+        // Given
+        var silent = new ClusterVerify.Replica("2", "", false, "it did not answer in time");
+        var reply =
+                new ClusterVerify.Reply(false, List.of(new ClusterVerify.Verified("data-0", 7, 0, List.of(silent))));
+        var cli = new CliRun(new FakeAdminClient().answer(AdminMethods.CLUSTER_VERIFY, reply));
+
+        // When
+        var code = cli.run("cluster", "verify");
+
+        // Then
+        assertEquals(10, code.code());
+        assertEquals(
+                "takhin: replicas could not be compared: data-0 on node 2: it did not answer in time\n", cli.err());
+    }
+
+    @Test
     void endsWith10NamingTheReplicaThatDiffers() {
         // Given
         var cli = new CliRun(new FakeAdminClient().answer(AdminMethods.CLUSTER_VERIFY, verified(false)));

@@ -17,12 +17,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /** Hashes the content of this node's replicas for comparison with others. */
 public final class ReplicaHashes {
@@ -34,7 +36,11 @@ public final class ReplicaHashes {
     /** Replaces the hash of a compacted partition, because each replica is compacted at different times. */
     static final String COMPACTED = "compacted";
 
+    /** Less than the timeout of a message between nodes. */
+    private static final Duration HASH_WAIT = Duration.ofSeconds(3);
+
     private final RaftGroups groups;
+    private final PolledTasks<Hashes> tasks = new PolledTasks<>(HASH_WAIT, System::nanoTime);
 
     /**
      * The state that a leader has applied.
@@ -77,7 +83,11 @@ public final class ReplicaHashes {
         return new Applied(index, extents);
     }
 
-    /** The hashes of these ranges, once an index is applied on this node. */
+    /**
+     * The hashes of these ranges, once an index is applied on this node.
+     *
+     * @throws IOException also if reading them takes long; it continues, and the same query then gets the result
+     */
     public Hashes hash(RaftGroupMember<?> group, ReplicaQuery.Hash query) throws IOException {
         var states = group.states();
         try {
@@ -96,6 +106,10 @@ public final class ReplicaHashes {
             digest.update(bytes);
             return new Hashes(newest.index(), List.of(text(digest)), bytes.length);
         }
+        return tasks.poll(List.of(group.id(), query), abandoned -> hashRecords(query, abandoned));
+    }
+
+    private Hashes hashRecords(ReplicaQuery.Hash query, BooleanSupplier abandoned) throws IOException {
         var hashes = new ArrayList<String>();
         long bytes = 0;
         for (var extent : query.extents()) {
@@ -103,7 +117,7 @@ public final class ReplicaHashes {
                 hashes.add(COMPACTED);
             } else {
                 var digest = sha256();
-                bytes += hash(extent, digest);
+                bytes += hash(extent, digest, abandoned);
                 hashes.add(text(digest));
             }
         }
@@ -119,10 +133,13 @@ public final class ReplicaHashes {
                 .orElseThrow(() -> new IOException("the replica of partition " + partition + " is offline"));
     }
 
-    private long hash(ReplicaQuery.Extent extent, MessageDigest digest) throws IOException {
+    private long hash(ReplicaQuery.Extent extent, MessageDigest digest, BooleanSupplier abandoned) throws IOException {
         var log = log(extent);
         long bytes = 0;
         for (long offset = extent.startOffset(); offset < extent.endOffset(); ) {
+            if (abandoned.getAsBoolean()) {
+                throw new IOException("the comparison was abandoned");
+            }
             var chunk = read(log.read(new ReadRequest(offset, CHUNK_BYTES, true, Isolation.READ_UNCOMMITTED)));
             int used = 0;
             long next = offset;

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Compares the replicas of every group: the leader reports what it has applied, and each replica, including the
@@ -71,7 +72,7 @@ public final class Verification {
         var pending = new LinkedHashMap<RaftMember, CompletableFuture<Answer>>();
         group.members().stream()
                 .sorted(Comparator.comparingInt(peer -> peer.id()))
-                .forEach(peer -> pending.put(peer, query(group, peer, query)));
+                .forEach(peer -> pending.put(peer, query(group, peer, query, deadline)));
         var answers = new LinkedHashMap<RaftMember, Answer>();
         pending.forEach((peer, answer) -> answers.put(peer, await(answer, deadline)));
         var reference = answers.get(leader);
@@ -95,6 +96,9 @@ public final class Verification {
     private static String problem(Applied applied, Answer answer, Answer reference) {
         if (!answer.problem.isEmpty()) {
             return answer.problem;
+        }
+        if (!reference.problem.isEmpty()) {
+            return "there is no hash of the leader to compare with";
         }
         if (answer.index != reference.index) {
             return "it advanced to entry " + answer.index + " during the comparison";
@@ -136,14 +140,26 @@ public final class Verification {
         return new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the leader did not answer in time"), e);
     }
 
-    private CompletableFuture<Answer> query(LocatedRaftGroup group, RaftMember peer, ReplicaQuery.Hash query) {
-        return peers.query(group.id(), peer, query).handle((bytes, failure) -> {
+    private CompletableFuture<Answer> query(
+            LocatedRaftGroup group, RaftMember peer, ReplicaQuery.Hash query, long deadline) {
+        return repeated(() -> peers.query(group.id(), peer, query), deadline).handle((bytes, failure) -> {
             if (failure != null) {
                 return nothing("it did not answer: " + failure.getMessage());
             }
             var hashes = RecordJson.read(bytes, Hashes.class, RecordJson.Unknown.IGNORE);
             return new Answer(hashes.hashes(), hashes.index(), hashes.bytes(), "");
         });
+    }
+
+    /** Repeats a request until the deadline for as long as the replica says that it is still reading. */
+    static <T> CompletableFuture<T> repeated(Supplier<CompletableFuture<T>> request, long deadline) {
+        return request.get()
+                .exceptionallyComposeAsync(
+                        failure -> String.valueOf(failure.getMessage()).contains(PolledTasks.IN_PROGRESS)
+                                        && deadline - System.nanoTime() > 0
+                                ? repeated(request, deadline)
+                                : CompletableFuture.failedFuture(failure),
+                        Thread.ofVirtual().name("takhin-verify-request")::start);
     }
 
     private static Answer nothing(String problem) {
