@@ -22,10 +22,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -129,6 +134,36 @@ class ProbeChecksIT {
 
         // Then
         assertTrue(message.contains("producer 777777 at offset 0 of orders-1 is unknown"), message);
+        assertTrue(message.endsWith("HOST:PORT abort --topic orders --partition 1 --start-offset 0"), message);
+
+        // When: the requests of that command
+        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            var name = new TopicPartition("orders", 1);
+            var open = admin.describeProducers(List.of(name))
+                    .partitionResult(name)
+                    .get()
+                    .activeProducers()
+                    .getFirst();
+            assertEquals(OptionalLong.of(0), open.currentTransactionStartOffset());
+            admin.abortTransaction(new AbortTransactionSpec(
+                            name,
+                            open.producerId(),
+                            (short) open.producerEpoch(),
+                            open.coordinatorEpoch().orElse(0)))
+                    .all()
+                    .get();
+            assertEquals(
+                    OptionalLong.empty(),
+                    admin.describeProducers(List.of(name))
+                            .partitionResult(name)
+                            .get()
+                            .activeProducers()
+                            .getFirst()
+                            .currentTransactionStartOffset());
+        }
+
+        // Then
+        check.run();
     }
 
     @Test

@@ -137,8 +137,9 @@ public final class TransactionCheck implements ProbeCheck.Action {
                 throw ProbeException.suspected("the transaction of producer "
                         + oldest.get().producerId() + " at offset "
                         + offset + " of " + name + "-" + id.partition() + " is unknown to the coordinators, so it never"
-                        + " times out and blocks read-committed consumers; end it with: kafka-transactions.sh abort"
-                        + " --topic " + name + " --partition " + id.partition() + " --start-offset " + offset);
+                        + " times out and blocks read-committed consumers; end it with: kafka-transactions.sh"
+                        + " --bootstrap-server HOST:PORT abort --topic " + name + " --partition " + id.partition()
+                        + " --start-offset " + offset);
             }
         }
     }
