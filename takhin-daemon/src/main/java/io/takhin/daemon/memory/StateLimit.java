@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * loads more state than its limit allows continues too. Thread-safe.
  *
  * <p>Only {@link #NEW_PERCENT} percent are available for new owners of state (a consumer group, a transactional id), so
- * that existing ones can still grow when a client creates new ones without end. Once those are used, an owner with more
- * than {@link #OWNER_PERCENT} percent can't grow, so that none takes what others need.
+ * that existing ones can still grow when a client creates new ones without end. Up to {@link #RESERVE_PERCENT} percent,
+ * the owner of the state may admit new ones of other clients. Once most is used, an owner with more than
+ * {@link #OWNER_PERCENT} percent can't grow, so that none takes what others need.
  */
 public final class StateLimit {
 
@@ -29,6 +30,8 @@ public final class StateLimit {
 
     private static final int PERCENT = 100;
     private static final int NEW_PERCENT = 80;
+    /** Up to this usage, clients that have created few owners may create more. */
+    private static final int RESERVE_PERCENT = 90;
     /** Up to this usage, one owner may have everything. */
     private static final int ANY_OWNER_PERCENT = 60;
     /** The part of one owner from then on. */
@@ -90,6 +93,18 @@ public final class StateLimit {
     public boolean allows(long bytes, boolean isNew) {
         long max = bytesMax();
         return usedBytes.getAsLong() + bytes <= (isNew ? max / PERCENT * NEW_PERCENT : max);
+    }
+
+    /** Whether a new owner that {@link #allows} refuses fits the reserve for clients that have created few. */
+    public boolean allowsFromReserve(long bytes) {
+        return usedBytes.getAsLong() + bytes <= bytesMax() / PERCENT * RESERVE_PERCENT;
+    }
+
+    /** Whether so much of the limit is used that the health warns. */
+    public boolean isLarge() {
+        long max = bytesMax();
+        // While a node loses its last part of the state, that is still counted for a moment.
+        return max > 0 && usedBytes.getAsLong() > max / PERCENT * WARN_PERCENT;
     }
 
     /**
@@ -163,10 +178,7 @@ public final class StateLimit {
         if (missing.isPresent()) {
             return Optional.of(missing.get() + " is not loaded: " + text());
         }
-        long max = bytesMax();
-        // While a node loses its last part of the state, that is still counted for a moment.
-        boolean large = max > 0 && usedBytes.getAsLong() > max / PERCENT * WARN_PERCENT;
-        return large ? Optional.of(text()) : Optional.empty();
+        return isLarge() ? Optional.of(text()) : Optional.empty();
     }
 
     private String text() {

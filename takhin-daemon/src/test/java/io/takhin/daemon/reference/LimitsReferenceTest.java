@@ -81,8 +81,9 @@ class LimitsReferenceTest {
         with an epoch above 15, are not evicted. Only if those fill the pool do partitions with many producers refuse new ones, with POLICY_VIOLATION. Until a cluster is at feature level 6, each pair counts as 1 KiB, and from 50 % on, producers are forgotten after 15 idle minutes.
 
         **Consumer groups and transactional ids.** A heap of 384 MiB holds about 100,000 committed offsets and 7,000 transactional ids. Committed offsets are never evicted. Idle transactional ids expire after 15 minutes instead of `transactions.idExpiration` from 50 % on, and
-        after 5 minutes at 70 %. At the limit, requests that would enlarge this state are refused with POLICY_VIOLATION, which clients report instead of retrying; updates, deletions and expirations continue. New consumer groups and transactional ids are refused at 80 % already, so that
-        existing ones can still grow. From 60 % on, none can grow beyond half of the limit. Each node of a cluster may use the part of the share that corresponds to the consumer groups and transactional ids that it coordinates.
+        after 5 minutes at 70 %. At the limit, requests that would enlarge this state are refused with POLICY_VIOLATION, which clients report instead of retrying; updates, deletions and expirations continue. From 80 % on, each client id can create new consumer groups or transactional ids
+        for another 2 % of the limit, and each user at one address for 4 %, until the usage has fallen to 70 %. So a client that creates them without end is refused while others can still start. At 90 % all new ones are refused, so that
+        existing ones can still grow. That level can still be reached by one application: from three addresses, or by adding offsets to many existing groups. Then `takhin group delete` makes room. From 60 % on, none can grow beyond half of the limit. Each node of a cluster may use the part of the share that corresponds to the consumer groups and transactional ids that it coordinates.
         """;
 
     @Test

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.coordinator;
 
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.coordinator.ClientAllowances.Client;
 import io.takhin.daemon.memory.StateLimit;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class StateSizes {
     private final Map<Integer, PartitionSizes> partitions = new ConcurrentHashMap<>();
     private final AtomicLong usedBytes = new AtomicLong();
     private final TimedReservations reservations = new TimedReservations();
+    private final ClientAllowances allowances = new ClientAllowances();
 
     /** Creates the accounting of a coordinator without state. */
     public StateSizes(CoordinatorTopic topic, StateLimit limit, RecordMemory memory) {
@@ -90,8 +92,15 @@ public final class StateSizes {
      * @param owner the consumer group or transactional id
      * @param bytes by how much the state can grow, at most
      * @param isUpdate whether the request only replaces state; evaluated only at the limit
+     * @param client who is charged for a new owner near the limit; empty if the request can't create an owner
      */
-    public record Growth(String owner, long bytes, BooleanSupplier isUpdate) {}
+    public record Growth(String owner, long bytes, BooleanSupplier isUpdate, Optional<Client> client) {
+
+        /** The growth by a request that needs an existing owner. */
+        public Growth(String owner, long bytes, BooleanSupplier isUpdate) {
+            this(owner, bytes, isUpdate, Optional.empty());
+        }
+    }
 
     /**
      * Passes on a request, or refuses it if it would enlarge the state beyond the limit. Its memory is reserved until
@@ -120,14 +129,23 @@ public final class StateSizes {
             // The partition is not loaded here, so the coordinator will refuse the request anyway.
             boolean allowed = sizes.isEmpty()
                     || (sizes.get().hasOwner(growth.owner)
-                            && ((ownerFits && limit.allows(growth.bytes, false)) || growth.isUpdate.getAsBoolean()));
+                            ? (ownerFits && limit.allows(growth.bytes, false)) || growth.isUpdate.getAsBoolean()
+                            : ownerFits && takeFromReserve(growth));
             if (!allowed) {
                 limit.refused(growth.owner);
                 return false;
             }
+        } else if (!limit.isLarge()) {
+            allowances.renew();
         }
         reservations.add(growth.owner, growth.bytes);
         return true;
+    }
+
+    private boolean takeFromReserve(Growth growth) {
+        return growth.client.isPresent()
+                && limit.allowsFromReserve(growth.bytes)
+                && allowances.take(growth.client.get(), growth.bytes, limit.bytesMax());
     }
 
     private long bytes(String owner) {

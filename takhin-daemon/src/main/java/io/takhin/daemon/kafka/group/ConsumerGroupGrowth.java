@@ -1,11 +1,13 @@
 package io.takhin.daemon.kafka.group;
 
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.coordinator.ClientAllowances.Client;
 import io.takhin.daemon.kafka.coordinator.StateSizes;
 import io.takhin.daemon.kafka.coordinator.StateSizes.Growth;
 import io.takhin.daemon.port.ClusterState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
@@ -44,7 +47,9 @@ record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
     private static final GroupCoordinatorRecordSerde RECORDS = new GroupCoordinatorRecordSerde();
 
     CompletableFuture<OffsetCommitResponseData> commit(
-            OffsetCommitRequestData data, Supplier<CompletableFuture<OffsetCommitResponseData>> coordinator) {
+            OffsetCommitRequestData data,
+            RequestContext context,
+            Supplier<CompletableFuture<OffsetCommitResponseData>> coordinator) {
         long bytes = 0;
         for (var topic : data.topics()) {
             for (var partition : topic.partitions()) {
@@ -52,14 +57,16 @@ record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
             }
         }
         return sizes.admit(
-                new Growth(data.groupId(), bytes, () -> replacesOffsets(data)),
+                new Growth(data.groupId(), bytes, () -> replacesOffsets(data), client(context)),
                 coordinator,
                 () -> OffsetCommitRequest.getErrorResponse(data, Errors.POLICY_VIOLATION));
     }
 
     /** Offsets of a transaction are kept beside the committed ones until it ends, so they are never an update. */
     CompletableFuture<TxnOffsetCommitResponseData> commit(
-            TxnOffsetCommitRequestData data, Supplier<CompletableFuture<TxnOffsetCommitResponseData>> coordinator) {
+            TxnOffsetCommitRequestData data,
+            RequestContext context,
+            Supplier<CompletableFuture<TxnOffsetCommitResponseData>> coordinator) {
         long bytes = 0;
         for (var topic : data.topics()) {
             for (var partition : topic.partitions()) {
@@ -67,23 +74,23 @@ record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
             }
         }
         return sizes.admit(
-                new Growth(data.groupId(), bytes, () -> false),
+                new Growth(data.groupId(), bytes, () -> false, client(context)),
                 coordinator,
                 () -> TxnOffsetCommitRequest.getErrorResponse(data, Errors.POLICY_VIOLATION));
     }
 
     CompletableFuture<JoinGroupResponseData> join(
             JoinGroupRequestData data,
-            String clientId,
+            RequestContext context,
             Supplier<CompletableFuture<JoinGroupResponseData>> coordinator) {
         // The coordinator keeps the client id twice: the member id begins with it.
-        long bytes = MEMBER_BYTES + 2L * clientId.length();
+        long bytes = MEMBER_BYTES + 2L * String.valueOf(context.clientId()).length();
         for (var protocol : data.protocols()) {
             bytes += protocol.name().length() + protocol.metadata().length;
         }
         // The coordinator rejects unknown member ids.
         boolean joinsAgain = !data.memberId().isEmpty();
-        var growth = new Growth(data.groupId(), bytes, () -> joinsAgain && !sizes.isExhausted());
+        var growth = new Growth(data.groupId(), bytes, () -> joinsAgain && !sizes.isExhausted(), client(context));
         return sizes.admit(
                         growth,
                         coordinator,
@@ -119,6 +126,7 @@ record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
 
     CompletableFuture<ConsumerGroupHeartbeatResponseData> heartbeat(
             ConsumerGroupHeartbeatRequestData data,
+            RequestContext context,
             Supplier<CompletableFuture<ConsumerGroupHeartbeatResponseData>> coordinator) {
         boolean joins = data.memberEpoch() == 0;
         if (!joins && data.subscribedTopicNames() == null && data.subscribedTopicRegex() == null) {
@@ -126,7 +134,7 @@ record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
         }
         long bytes = memberBytes(data);
         return sizes.admit(
-                        new Growth(data.groupId(), bytes, () -> !joins && !sizes.isExhausted()),
+                        new Growth(data.groupId(), bytes, () -> !joins && !sizes.isExhausted(), client(context)),
                         coordinator,
                         () -> new ConsumerGroupHeartbeatResponseData()
                                 .setErrorCode(Errors.POLICY_VIOLATION.code())
@@ -137,6 +145,10 @@ record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
                     }
                     return answer;
                 });
+    }
+
+    private static Optional<Client> client(RequestContext context) {
+        return Optional.of(Client.of(context));
     }
 
     private static long offsetBytes(String topic, String metadata) {

@@ -65,7 +65,7 @@ public final class ConsumerGroupHandlers {
                         new LimitedJoins(
                                 (context, request) -> growth.join(
                                                 request.data(),
-                                                String.valueOf(context.clientId()),
+                                                context,
                                                 () -> coordinator.joinGroup(context, request.data(), buffers))
                                         .thenApply(data -> new JoinGroupResponse(data, request.version())),
                                 MemoryShare.KAFKA_REQUESTS.of(
@@ -97,6 +97,7 @@ public final class ConsumerGroupHandlers {
                                                 .setErrorMessage(ClientPattern.TOO_LARGE)))
                                 : growth.heartbeat(
                                                 request.data(),
+                                                context,
                                                 () -> coordinator.consumerGroupHeartbeat(context, request.data()))
                                         .thenApply(ConsumerGroupHeartbeatResponse::new)),
                 SimpleHandler.<DeleteGroupsRequest>responding(

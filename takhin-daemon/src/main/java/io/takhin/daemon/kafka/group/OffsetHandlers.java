@@ -54,7 +54,7 @@ record OffsetHandlers(ClusterState backend, GroupCoordinator coordinator, Consum
         }
         OffsetCommitRequestData data = request.data().duplicate();
         data.setTopics(known);
-        return growth.commit(data, () -> coordinator.commitOffsets(context, data, BufferSupplier.NO_CACHING))
+        return growth.commit(data, context, () -> coordinator.commitOffsets(context, data, BufferSupplier.NO_CACHING))
                 .thenApply(committed -> Reply.of(response.merge(committed).build()));
     }
 
@@ -108,7 +108,9 @@ record OffsetHandlers(ClusterState backend, GroupCoordinator coordinator, Consum
         }
         var data = request.data().duplicate().setTopics(known);
         return growth.commit(
-                        data, () -> coordinator.commitTransactionalOffsets(context, data, BufferSupplier.NO_CACHING))
+                        data,
+                        context,
+                        () -> coordinator.commitTransactionalOffsets(context, data, BufferSupplier.NO_CACHING))
                 .thenApply(committed -> Reply.of(response.merge(committed).build()));
     }
 

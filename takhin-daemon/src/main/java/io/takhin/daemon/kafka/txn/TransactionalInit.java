@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.txn;
 
+import io.takhin.daemon.kafka.coordinator.ClientAllowances.Client;
 import io.takhin.daemon.kafka.produce.TransactionalProducers;
 import io.takhin.daemon.kafka.txn.TxnMachine.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ public record TransactionalInit(TxnCoordinator coordinator) implements Transacti
         }
         var caller = hasId ? new Caller(data.producerId(), data.producerEpoch()) : Caller.NEW;
         return coordinator
-                .init(data.transactionalId(), data.transactionTimeoutMs(), caller)
+                .init(data.transactionalId(), data.transactionTimeoutMs(), caller, Client.of(context))
                 .thenApply(
                         answer -> answer.error() == Errors.NONE && answer.txn().isPresent()
                                 ? granted(answer.txn().get().producer())

@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.txn;
 
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.kafka.api.Futures;
+import io.takhin.daemon.kafka.coordinator.ClientAllowances.Client;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
@@ -95,10 +96,10 @@ public final class TxnCoordinator implements AutoCloseable {
     }
 
     /** Assigns the next producer id and epoch to a transactional id. */
-    CompletableFuture<Answer> init(String id, int timeoutMs, Caller caller) {
+    CompletableFuture<Answer> init(String id, int timeoutMs, Caller caller, Client client) {
         // A known id is only replaced.
         return parts.sizes.admit(
-                new Growth(id, TxnMemory.ofId(id), () -> true),
+                new Growth(id, TxnMemory.ofId(id), () -> true, Optional.of(client)),
                 () -> retryAfterCompletion(
                         id,
                         () -> withProducerId(freshId ->

@@ -7,6 +7,7 @@ import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.coordinator.ClientAllowances.Client;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
@@ -14,8 +15,10 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +59,44 @@ class StateSizesTest {
         // Then
         assertEquals("refused", join("large", 100));
         assertEquals("joined", join("small", 100));
+    }
+
+    /** Creates groups of 10 bytes until one is refused; returns their number. */
+    private int flood(String origin, IntUnaryOperator clientId) {
+        for (int n = 0; ; n++) {
+            var group = origin + "-" + clientId.applyAsInt(n) + "-" + n;
+            var client = Optional.of(new Client(origin, clientId.applyAsInt(n)));
+            var growth = new StateSizes.Growth(group, 10, () -> false, client);
+            if (!sizes.admit(growth, () -> CompletableFuture.completedFuture(true), () -> false)
+                    .join()) {
+                return n;
+            }
+            sizes.reserve(group, "member", 10, HOUR);
+        }
+    }
+
+    @Test
+    void admitsNewGroupsOfOthersAfterAClientHasCreatedGroupsWithoutEnd() {
+        assertEquals(82, flood("a", _ -> 1));
+        assertEquals(2, flood("a", _ -> 2), "another client id");
+        assertEquals(0, flood("a", _ -> 3), "the allowance of the address is used up");
+        assertEquals(4, flood("b", n -> n), "another address, with changing client ids");
+        assertEquals(2, flood("c", n -> n), "the rest is for existing groups");
+    }
+
+    @Test
+    void renewsAllowancesWhenTheStateHasShrunk() {
+        // Given
+        sizes.reserve("old", "member", 800, HOUR);
+        assertEquals(2, flood("a", _ -> 1));
+
+        // When
+        sizes.reserve("old", "member", 0, HOUR);
+        assertEquals("joined", join("any", 10));
+        sizes.reserve("old", "member", 780, HOUR);
+
+        // Then
+        assertEquals(2, flood("a", _ -> 1));
     }
 
     @Test
