@@ -49,7 +49,7 @@ class MarkersTest {
                     case "metadata" -> applied;
                     case "topic" -> CompletableFuture.completedFuture(refreshed.flatMap(image -> image.existing("t")));
                     case "leader" -> Outcome.done(new PartitionLeader(leads, 1));
-                    case "producers" ->
+                    case "transactionalProducers" ->
                         CompletableFuture.completedFuture(Outcome.done(List.of(
                                 new ActiveProducer(1, knownEpoch, 0, 0, COORDINATOR_EPOCH, OptionalLong.of(10)))));
                     case "append" -> {
