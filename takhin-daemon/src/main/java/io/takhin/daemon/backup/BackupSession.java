@@ -324,8 +324,9 @@ final class BackupSession {
         return others.stream()
                 .filter(_ -> othersActive)
                 .findFirst()
-                .map(other -> "a copy of this cluster (" + other.origin() + ") writes to the same backup as timeline "
-                        + other.id() + ": stop it or unset its backup.url; this cluster's timeline is " + id);
+                .map(other -> "a copy of this cluster (" + other.origin()
+                        + ") has recently written to the same backup, as timeline " + other.id()
+                        + ": stop it or unset its backup.url; this cluster's timeline is " + id);
     }
 
     /** The state of the backup, as far as this writer has observed it. */

@@ -118,7 +118,8 @@ final class ContinuousBackup implements AutoCloseable {
                 } catch (IOException | RuntimeException e) {
                     storing.fails(e, store.failingSinceNanos());
                     pauseNanos = (flushes.isWanted() ? FLUSH_BACKOFF : backoff).toNanos();
-                    backoff = Collections.min(List.of(backoff.multipliedBy(2), BACKOFF_MAX, options.interval()));
+                    backoff = Collections.min(
+                            List.of(backoff.multipliedBy(2), cluster.leads() ? BACKOFF_MAX : TICK, options.interval()));
                 }
                 if (wakeUp.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
                     wakeUp.drainPermits();

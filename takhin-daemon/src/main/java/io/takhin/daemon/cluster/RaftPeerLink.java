@@ -57,8 +57,10 @@ final class RaftPeerLink implements PeerLink {
                 .findFirst()
                 .map(member -> peers.call(group.id(), member, request)
                         .thenApply(ByteBuffer::wrap)
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                new IOException("node " + id + " does not answer: " + failure, cause(failure)))))
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new IOException(
+                                "node " + id + " does not answer: "
+                                        + cause(failure).getMessage(),
+                                cause(failure)))))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IOException("there is no node " + id)));
     }
 
