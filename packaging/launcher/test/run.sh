@@ -60,7 +60,7 @@ equals "$status $out" '2 takhin: the working directory was deleted; change to an
 
 test='serve has its own options, and those of its user after them'
 out=$(TAKHIN_JAVA_OPTS=$' -Dmine=1\t-Xmx200m ' "$takhin" serve)
-equals "$(grep '^option -D' <<<"$out" | tail -3)" $'option -Dlevel=access\noption -Dlevel=serve\noption -Dmine=1'
+equals "$(grep -E '^option -D(level|mine)' <<<"$out")" $'option -Dlevel=access\noption -Dlevel=serve\noption -Dmine=1'
 equals "$(grep '^option -Xmx' <<<"$out" | tail -1)" 'option -Xmx200m'
 
 test='options may stand before serve'

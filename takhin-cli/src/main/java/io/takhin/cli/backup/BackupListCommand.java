@@ -249,12 +249,22 @@ public final class BackupListCommand implements Command {
 
     /** Describes a gap in a sentence. */
     static String text(Gap gap) {
-        return (gap.topicDeleted()
-                        ? "topic " + gap.topic() + " was deleted, and any records that it got after "
-                                + Text.time(gap.sinceMs())
-                        : Text.count(gap.records(), "record") + " of " + gap.topic() + " were deleted between "
-                                + Text.time(gap.sinceMs()) + " and " + Text.time(gap.untilMs()) + ", and")
-                + " are in no restore point";
+        var since = Text.time(gap.sinceMs());
+        var between = " between " + since + " and " + Text.time(gap.untilMs());
+        return switch (gap.cause()) {
+            case TRIMMED ->
+                Text.count(gap.records(), "record") + " of " + gap.topic() + " were deleted" + between
+                        + ", and are in no restore point";
+            case TOPIC_DELETED ->
+                "topic " + gap.topic() + " was deleted, and any records that it got after " + since
+                        + " are in no restore point";
+            case ROLLED_BACK ->
+                "the cluster lost records of " + gap.topic() + between
+                        + ", by a rollback of its disks or a recovery; --to " + since + " restores them";
+            case UNKNOWN ->
+                "records that were written and deleted" + between
+                        + ", when a new full copy began, would be in no restore point";
+        };
     }
 
     private static List<Point> points(BackupReader reader, List<ManifestKey> keys) throws IOException {
@@ -267,7 +277,8 @@ public final class BackupListCommand implements Command {
                         Stream.of(point.facts().reason()).filter(reason -> !reason.isEmpty()),
                         point.gaps().stream()
                                 .filter(gap -> gap.untilMs() == point.key().timeMs())
-                                .map(gap -> "after a gap in " + gap.topic()));
+                                .map(gap ->
+                                        gap.topic().isEmpty() ? "a new full copy" : "after a gap in " + gap.topic()));
                 long bytes = point.recordBytes(point.metadata().topics());
                 points.replace(point.key(), point(point.key(), bytes, notes.collect(Collectors.joining("; "))));
             }

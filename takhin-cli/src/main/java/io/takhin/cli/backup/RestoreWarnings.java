@@ -28,7 +28,8 @@ final class RestoreWarnings {
         long toMs = chosen.toMs().orElse(Long.MAX_VALUE);
         var next = later.stream().filter(ManifestKey::complete).findFirst();
         var unfinished = later.stream()
-                .takeWhile(key -> !key.complete())
+                .takeWhile(
+                        key -> !key.complete() && key.copy().equals(point.key().copy()))
                 .filter(key -> key.timeMs() <= toMs)
                 .reduce((_, last) -> last);
         var time = Text.time(point.key().timeMs());
@@ -42,6 +43,12 @@ final class RestoreWarnings {
         }
         unfinished.ifPresent(key -> warnings.add("after " + time + " the cluster stored more records, until "
                 + Text.time(key.timeMs()) + ", but no complete restore point; --allow-incomplete restores them"));
+        var names = topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
+        point.gaps().stream()
+                .filter(gap -> gap.cause() == Gap.Cause.ROLLED_BACK && names.contains(gap.topic()))
+                .filter(gap ->
+                        chosen.timeline().at(Optional.of(gap.sinceMs()), false).isPresent())
+                .forEach(gap -> warnings.add(BackupListCommand.text(gap)));
         return warnings;
     }
 
@@ -65,8 +72,9 @@ final class RestoreWarnings {
         boolean all = topics.size() == point.metadata().topics().size();
         var names = topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
         var lost = next.gaps().stream()
-                .filter(gap -> gap.untilMs() == nextKey.timeMs() && (all || names.contains(gap.topic())))
-                .map(Gap::topic)
+                .filter(gap -> gap.untilMs() == nextKey.timeMs() && gap.cause() != Gap.Cause.ROLLED_BACK)
+                .filter(gap -> all || gap.topic().isEmpty() || names.contains(gap.topic()))
+                .map(BackupListCommand::text)
                 .toList();
         long records = (all ? next.metadata().topics() : topics)
                 .stream()
@@ -77,8 +85,7 @@ final class RestoreWarnings {
                                 next.partition(id).end() - point.partition(id).end()))
                         .sum();
         if (!lost.isEmpty()) {
-            return Optional.of(missed + "; some of " + String.join(", ", lost) + " were deleted before " + time
-                    + " and are in no restore point");
+            return Optional.of(missed + "; " + String.join("; ", lost));
         }
         var reason = next.facts().reason().isEmpty() ? "" : " (" + next.facts().reason() + ")";
         return records > 0 || (all && !next.metadata().equals(point.metadata()))

@@ -30,15 +30,10 @@ final class Timelines {
             throw TakhinException.of(
                     ErrorCode.NOT_FOUND, "there is no timeline " + named.orElseThrow() + ", but " + text(all));
         }
-        var restorable = candidates.stream()
+        var current = candidates.stream()
                 .filter(timeline -> timeline.at(toMs, true).isPresent())
                 .toList();
-        // A timeline that ended before the retention time of another one began is only left over.
-        var current = restorable.stream()
-                .filter(timeline -> restorable.stream()
-                        .noneMatch(other -> timeline.manifests().getLast().timeMs()
-                                < other.manifests().getFirst().timeMs()))
-                .toList();
+
         if (current.stream().map(timeline -> timeline.at(toMs, true)).distinct().count() > 1) {
             throw TakhinException.of(
                             ErrorCode.USAGE, "copies of the cluster have written several timelines: " + text(current))

@@ -10,11 +10,12 @@ import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.cli.progress.ProgressBar;
-import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.BackupInput;
 import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRestore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,6 +34,9 @@ public final class BackupRestoreCommand implements Command {
             Option.flag("--dry-run", "verify the directory and the backup without changing anything");
 
     private static final int TOPICS_NAMED = 5;
+
+    /** The time that it may take to start the restored node and look at its topics. */
+    private static final Duration SOON = Duration.ofMinutes(15);
 
     private static final View<Result> VIEW = View.line(
             Result::directory,
@@ -114,7 +118,7 @@ public final class BackupRestoreCommand implements Command {
                         : DirectoryRestore.restore(
                                 directory, node, input, bytes -> bar.atBytes("restored", bytes, total));
                 bar.clear();
-                warnOfRetention(source, point, invocation.console().clock().millis());
+                warnOfRetention(source, input, invocation.console().clock().millis());
                 invocation.print(
                         VIEW,
                         new Result(
@@ -130,15 +134,16 @@ public final class BackupRestoreCommand implements Command {
     }
 
     /** The restored node applies retention like any other, with the defaults of its own configuration. */
-    private static void warnOfRetention(BackupSource source, RestorePoint point, long nowMs) {
-        var defaults = new TreeMap<>(point.metadata().topicDefaults());
+    private static void warnOfRetention(BackupSource source, BackupInput input, long nowMs) {
+        var defaults = new TreeMap<>(input.point().metadata().topicDefaults());
         if (!defaults.isEmpty()) {
             source.warn("the original had defaults for topics in its configuration file: " + defaults
                     + "; give the new node the same topics.configs before you start it");
         }
-        var expired = DirectoryRestore.expiredTopics(point, nowMs);
+        var expired = DirectoryRestore.expiredTopics(input, nowMs + SOON.toMillis());
         if (!expired.isEmpty()) {
-            source.warn("all records of " + Text.count(expired.size(), "topic") + " are older than retention.ms ("
+            source.warn("all records of " + Text.count(expired.size(), "topic")
+                    + " are, or soon will be, older than retention.ms ("
                     + String.join(", ", expired.subList(0, Math.min(TOPICS_NAMED, expired.size())))
                     + "), so the node will delete them: start it with TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL=1d and"
                     + " raise their retention");

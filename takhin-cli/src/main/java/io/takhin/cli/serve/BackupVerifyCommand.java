@@ -209,7 +209,6 @@ public final class BackupVerifyCommand implements Command {
             } else {
                 Reports.putDamage(
                         store,
-                        nowMs,
                         checked.problems().stream()
                                 .map(BackupCheck.Problem::key)
                                 .toList());

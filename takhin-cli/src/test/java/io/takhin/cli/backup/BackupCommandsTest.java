@@ -162,6 +162,16 @@ class BackupCommandsTest {
     }
 
     @Test
+    void alsoAsksIfACopyOfTheClusterBeganAfterTheOriginalHadEnded() throws IOException {
+        // Given
+        backup.begin("00000002-0000000b", List.of(), Optional.empty());
+        backup.point("2026-01-31T11:30:00Z", "");
+
+        // Then
+        assertEquals(ExitCode.USAGE, restore("--dry-run"));
+    }
+
+    @Test
     void callsNothingIntactThatItCouldNotDecrypt() throws IOException {
         // Given
         var keys = new ArrayList<String>();

@@ -208,7 +208,11 @@ public final class FakeCluster implements Clients {
                                 0,
                                 0,
                                 List.of(new Gap(
-                                        "logs", CliRun.NOW_MS - 7_200_000, CliRun.NOW_MS - 3_600_000, 500, false)))),
+                                        "logs",
+                                        CliRun.NOW_MS - 7_200_000,
+                                        CliRun.NOW_MS - 3_600_000,
+                                        500,
+                                        Gap.Cause.TRIMMED)))),
                 List.of());
     }
 }

@@ -80,10 +80,10 @@ public final class BackupCheck implements BackupReader.Visitor {
         points.stream().map(ManifestKey::copy).distinct().forEach(reader::open);
         var check = new BackupCheck(reader, points, progress);
         var lastOfChain = new HashMap<String, Long>();
-        points.forEach(key -> lastOfChain.put(key.prefixOf(key.base()), key.sequence()));
+        points.forEach(key -> lastOfChain.put(key.chainPrefix(), key.sequence()));
         reader.forEach(
                 reader.catalog().manifests().stream()
-                        .filter(key -> key.sequence() <= lastOfChain.getOrDefault(key.prefixOf(key.base()), -1L))
+                        .filter(key -> key.sequence() <= lastOfChain.getOrDefault(key.chainPrefix(), -1L))
                         .toList(),
                 check);
         return check.result(points);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public final class BackupInput implements AutoCloseable {
     private final boolean skipsDamage;
     private final ReadAhead<Wanted, ByteBuffer> reads;
     private final List<Damage> skipped = new ArrayList<>();
+    private final Map<String, Long> newestMs = new HashMap<>();
 
     private record Wanted(String topic, PartitionId partition, ObjectRef object) {}
 
@@ -100,6 +102,11 @@ public final class BackupInput implements AutoCloseable {
         return skipsDamage;
     }
 
+    /** The largest timestamp that was read so far in a topic, in ms since the epoch; empty without records. */
+    public Optional<Long> newestMs(String topic) {
+        return Optional.ofNullable(newestMs.get(topic));
+    }
+
     /** The objects that were left out so far. */
     public List<Damage> skipped() {
         return List.copyOf(skipped);
@@ -118,6 +125,9 @@ public final class BackupInput implements AutoCloseable {
                 long start = point.partition(wanted.partition).start();
                 while (batches.hasRemaining() && BatchFormat.endOffsetAt(batches, batches.position()) <= start) {
                     batches.position(batches.position() + (int) BatchFormat.sizeAt(batches, batches.position()));
+                }
+                for (int at = batches.position(); at < batches.limit(); at += (int) BatchFormat.sizeAt(batches, at)) {
+                    newestMs.merge(wanted.topic, batches.getLong(at + BatchFormat.MAX_TIMESTAMP), Math::max);
                 }
                 if (batches.hasRemaining()) {
                     return Optional.of(new Batches(wanted.topic, wanted.partition, start, batches));

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * CLUSTER.ID.KEY/control/WRITER                                  a {@link WriterMarker}
- * CLUSTER.ID.KEY/control/rehearsed-TIME, damaged-TIME            reports of takhin backup verify
+ * CLUSTER.ID.KEY/control/rehearsed-TIME, damaged-objects            reports of takhin backup verify
  * CLUSTER.ID.KEY/manifests/WRITER-BASE-SEQUENCE-TIME             a {@link Manifest}, see {@link ManifestKey}
  * CLUSTER.ID.KEY/records/TOPIC/PARTITION/WRITER/NAME             record batches or an index, see {@link ObjectRef}
  * </pre>

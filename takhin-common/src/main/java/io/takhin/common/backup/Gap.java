@@ -2,21 +2,37 @@ package io.takhin.common.backup;
 
 import io.takhin.common.json.Doc;
 
-@Doc("Records of a topic that were deleted before any restore point had them.")
+@Doc("Records that were lost between two restore points.")
 public record Gap(
-        @Doc("The topic.") String topic,
+        @Doc("Their topic; empty if the cause is unknown.") String topic,
 
-        @Doc("The time of the last restore point before they were written, in ms since the epoch.")
+        @Doc("The time of the restore point before, in ms since the epoch.")
         long sinceMs,
 
-        @Doc("The time of the first restore point after they were deleted, in ms since the epoch.")
+        @Doc("The time of the restore point after, in ms since the epoch.")
         long untilMs,
 
         @Doc("The number of offsets that are known to be affected.")
         long records,
 
-        @Doc("Whether the topic itself was deleted, so that the number of its last records is unknown.")
-        boolean topicDeleted) {
+        @Doc("What happened to them.") Cause cause) {
+
+    /** What happened to the records. If several causes apply, a gap has the last of them. */
+    public enum Cause {
+        /** They were trimmed or expired before a restore point had them. */
+        TRIMMED,
+
+        /** The topic was deleted, and may have had records that no restore point has. */
+        TOPIC_DELETED,
+
+        /**
+         * The restore point before has them, but the cluster has lost them by a rollback of its disks or a recovery.
+         */
+        ROLLED_BACK,
+
+        /** The restore point before needs another key, so the cluster could not find out what was deleted since. */
+        UNKNOWN
+    }
 
     /**
      * Whether the deleted records of a topic are of no interest. Kafka Streams deletes the records of its repartition

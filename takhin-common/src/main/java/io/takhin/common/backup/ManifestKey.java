@@ -40,16 +40,17 @@ public record ManifestKey(FullCopy copy, String writer, long base, long sequence
 
     /** The key of the object. */
     public String key() {
-        return prefix(base, sequence) + String.format(Locale.ROOT, "%013d", timeMs) + (complete ? "" : INCOMPLETE);
+        return prefixOf(sequence) + String.format(Locale.ROOT, "%013d", timeMs) + (complete ? "" : INCOMPLETE);
     }
 
     /** The beginning of the key of another manifest in this chain, whose time is unknown. */
     String prefixOf(long otherSequence) {
-        return prefix(base, otherSequence);
+        return chainPrefix() + String.format(Locale.ROOT, "%010d-", otherSequence);
     }
 
-    private String prefix(long first, long number) {
-        return copy.manifests() + String.format(Locale.ROOT, "%s-%010d-%010d-", writer, first, number);
+    /** The beginning of the keys of all manifests in this chain. */
+    public String chainPrefix() {
+        return copy.manifests() + String.format(Locale.ROOT, "%s-%010d-", writer, base);
     }
 
     /** Whether it begins a chain. */

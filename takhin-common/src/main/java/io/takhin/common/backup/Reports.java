@@ -4,6 +4,7 @@ import io.takhin.common.store.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
 public record Reports(Set<String> writers, long rehearsedMs, List<String> damageReports, List<String> outdated) {
 
     private static final String REHEARSED = "rehearsed-";
-    private static final String DAMAGED = "damaged-";
+    private static final String DAMAGED = "damaged-objects";
 
     /** Lists the markers and reports of a copy, with one request. */
     public static Reports list(ObjectStore store, FullCopy copy) throws IOException {
@@ -49,17 +50,28 @@ public record Reports(Set<String> writers, long rehearsedMs, List<String> damage
 
     /** Records a successful rehearsal, at a time in ms since the epoch. */
     public static void putRehearsal(BackupStore store, long nowMs) throws IOException {
-        store.put(key(store, REHEARSED, nowMs), ByteBuffer.allocate(0), store.secret());
+        store.put(
+                store.copy().control() + REHEARSED + String.format(Locale.ROOT, "%013d", nowMs),
+                ByteBuffer.allocate(0),
+                store.secret());
     }
 
     /** Asks the cluster to read these objects back, and to store them again. */
-    public static void putDamage(BackupStore store, long nowMs, List<String> keys) throws IOException {
+    public static void putDamage(BackupStore store, List<String> keys) throws IOException {
         store.put(
-                key(store, DAMAGED, nowMs), StandardCharsets.US_ASCII.encode(String.join("\n", keys)), store.secret());
+                store.copy().control() + DAMAGED,
+                StandardCharsets.US_ASCII.encode(String.join("\n", keys)),
+                store.secret());
     }
 
-    private static String key(BackupStore store, String kind, long nowMs) {
-        return store.copy().control() + kind + String.format(Locale.ROOT, "%013d", nowMs);
+    /** Whether there is a report of damage. This reads one object, which costs much less than a listing. */
+    public static boolean hasDamage(BackupStore store) throws IOException {
+        try {
+            store.store().get(store.copy().control() + DAMAGED);
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     /** The keys of the objects that the reports name. Reports that are damaged themselves are ignored. */

@@ -3,6 +3,7 @@ package io.takhin.common.backup;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The manifests of one line of descent of a cluster. There is more than one only if a copy of a data directory was
@@ -27,9 +28,15 @@ public record Timeline(String id, String origin, Set<String> writers, List<Manif
      * @param incomplete whether manifests that are not restore points count as well
      */
     public Optional<ManifestKey> at(Optional<Long> toMs, boolean incomplete) {
-        return (incomplete ? manifests : points())
-                .stream()
-                        .filter(key -> key.timeMs() <= toMs.orElse(Long.MAX_VALUE))
-                        .reduce((best, later) -> toMs.isEmpty() || later.timeMs() >= best.timeMs() ? later : best);
+        var point = newest(points().stream(), toMs);
+        // An unfinished copy in another directory has begun from nothing, so it may have less than the restore point.
+        var ofSameCopy = manifests.stream()
+                .filter(key -> point.isEmpty() || key.copy().equals(point.get().copy()));
+        return incomplete ? newest(ofSameCopy, toMs) : point;
+    }
+
+    private static Optional<ManifestKey> newest(Stream<ManifestKey> keys, Optional<Long> toMs) {
+        return keys.filter(key -> key.timeMs() <= toMs.orElse(Long.MAX_VALUE))
+                .reduce((best, later) -> toMs.isEmpty() || later.timeMs() >= best.timeMs() ? later : best);
     }
 }

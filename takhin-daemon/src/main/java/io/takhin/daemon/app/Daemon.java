@@ -170,6 +170,7 @@ final class Daemon implements AutoCloseable {
         var directory = DataDirectory.take(configuration.node().dataDir());
         boolean started = false;
         try {
+            UnfinishedRestore.requireNone(directory.path());
             // A damaged identity is refused before anything listens.
             var _ = NodeIdentity.of(directory.path());
             var daemon = new Daemon(configuration, version, log, directory);

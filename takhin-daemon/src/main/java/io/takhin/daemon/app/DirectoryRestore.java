@@ -4,7 +4,6 @@ import io.takhin.common.admin.cluster.NodeConfig;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.BackupMetadata;
-import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
@@ -166,8 +165,9 @@ public final class DirectoryRestore {
         return new Restored("", bytes);
     }
 
-    /** The topics with records whose retention time has passed since a restore point, by name. */
-    public static List<String> expiredTopics(RestorePoint point, long nowMs) {
+    /** The topics whose newest record has passed its retention time by a given time, once all records were read. */
+    public static List<String> expiredTopics(BackupInput input, long nowMs) {
+        var point = input.point();
         var rules = new KafkaTopicConfigRules(Map.of());
         var defaults = new HashMap<>(point.metadata().topicDefaults());
         defaults.putAll(rules.topicDefaults(point.metadata().configs().stream()
@@ -182,8 +182,9 @@ public final class DirectoryRestore {
                             configs.getOrDefault("retention.ms", "-1").trim());
                     return configs.getOrDefault("cleanup.policy", "").contains("delete")
                             && retentionMs >= 0
-                            && retentionMs < nowMs - point.key().timeMs()
-                            && point.recordBytes(List.of(topic)) > 0;
+                            && input.newestMs(topic.name())
+                                    .filter(ms -> ms >= 0 && retentionMs < nowMs - ms)
+                                    .isPresent();
                 })
                 .map(TopicDefinition::name)
                 .toList();

@@ -58,6 +58,18 @@ record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, bo
         DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(mark));
     }
 
+    /**
+     * Keeps a node from starting on the directory of an incomplete restore, which it would take for a new cluster's.
+     *
+     * @throws TakhinException with REFUSED if the directory has one
+     */
+    static void requireNone(Path directory) {
+        if (isIn(directory)) {
+            throw TakhinException.of(ErrorCode.REFUSED, directory + " has an unfinished restore")
+                    .withHint("run takhin backup restore again, which continues it, or delete the directory");
+        }
+    }
+
     /** Removes the mark from a complete directory. */
     static void end(Path directory) throws IOException {
         DurableFiles.delete(directory.resolve(FILE));

@@ -23,10 +23,10 @@ final class AppendGate {
     <T> CompletableFuture<T> pass(Supplier<CompletableFuture<T>> append) {
         synchronized (lock) {
             if (!holding) {
-                return inFlight.track(append.get());
+                return inFlight.track(append);
             }
             var turn = new CompletableFuture<Void>();
-            var result = turn.thenCompose(_ -> inFlight.track(append.get()));
+            var result = turn.thenCompose(_ -> inFlight.track(append));
             delayed.add(() -> turn.complete(null));
             return result;
         }

@@ -4,14 +4,17 @@ import io.takhin.common.admin.metrics.BackupMetrics;
 import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.backup.write.Cut;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -105,6 +108,10 @@ public final class Backup implements AutoCloseable {
         if (request instanceof BackupRequest.ReadOffsets read) {
             return BackupPeers.async(WAITING, () -> logs.offsets(read));
         }
+        if (request instanceof BackupRequest.Pause(var topic, var ms)) {
+            return guarded.pauseClientAppends(topic, Math.min(ms, 2 * FLUSH_TIMEOUT.toMillis()))
+                    .thenApply(_ -> new BackupRequest.Flushed(null));
+        }
         var running = continuous;
         if (running == null || closed.getCount() == 0) {
             return request instanceof BackupRequest.Flush && running == null
@@ -116,7 +123,8 @@ public final class Backup implements AutoCloseable {
             case BackupRequest.Store store -> running.store(store);
             case BackupRequest.ReadProgress read -> BackupPeers.async(WAITING, () -> running.report(read));
             case BackupRequest.Flush flush -> BackupPeers.async(WAITING, () -> running.flush(flush));
-            case BackupRequest.ReadOffsets _ -> throw new IllegalStateException("answered above");
+            case BackupRequest.ReadOffsets _, BackupRequest.Pause _ ->
+                throw new IllegalStateException("answered above");
         };
     }
 
@@ -138,6 +146,9 @@ public final class Backup implements AutoCloseable {
     private void flush(BackupRequest.Flush request) {
         long startNanos = System.nanoTime();
         long deadline = startNanos + TimeUnit.MILLISECONDS.toNanos(request.waitMs());
+        if (request.deletesTopic()) {
+            pauseAppends(Objects.requireNonNull(request.topic()), request.waitMs());
+        }
         String problem;
         while (true) {
             try {
@@ -160,6 +171,18 @@ public final class Backup implements AutoCloseable {
                     .addKeyValue("reason", problem)
                     .log("no restore point was stored, so the newest records may be missing in the backup");
         }
+    }
+
+    /** Pauses a topic on all nodes until it has been deleted. A node that does not answer in time is not waited for. */
+    private void pauseAppends(TopicId topic, long waitMs) {
+        var pause = new BackupRequest.Pause(topic, waitMs + ELECTION_TIMEOUT.toMillis());
+        CompletableFuture.allOf(backend.cluster().nodes().stream()
+                        .filter(ClusterView.Node::alive)
+                        .map(node -> peers.call(node.id(), pause, BackupRequest.Flushed.class))
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(_ -> null)
+                .completeOnTimeout(null, waitMs / 4, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private boolean isClosedWithin(Duration time) {

@@ -21,6 +21,13 @@ sealed interface BackupRequest {
     record Store(FullCopy copy, Upload upload) implements BackupRequest {}
 
     /**
+     * Asks a node to refuse the records of clients for a topic that is about to be deleted, for some ms, so that its
+     * last restore point has all that were acknowledged. The reply is {@link Flushed}, once the appends in flight have
+     * ended.
+     */
+    record Pause(TopicId topic, long ms) implements BackupRequest {}
+
+    /**
      * Asks the metadata leader about the restore points. The reply is {@link Progress}.
      *
      * @param ends whether the reply should have the end offsets of the newest one

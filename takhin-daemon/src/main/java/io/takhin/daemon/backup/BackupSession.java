@@ -139,6 +139,17 @@ final class BackupSession {
         var newest = progress.isEmpty() || progress.get().key().complete()
                 ? progress
                 : reader.newest(manifests, point -> point.key().complete());
+        var last = catalog.of(ancestry).reversed().stream()
+                .filter(ManifestKey::complete)
+                .findFirst();
+        if (last.isPresent()) {
+            // If its manifest is damaged, the gaps are counted from the last one that can be read.
+            var readable = newest.isPresent()
+                            && last.get().copy().equals(newest.get().key().copy())
+                    ? newest
+                    : read(reader, last.get());
+            settings.gaps.continueAfter(last.get(), readable);
+        }
         var copy = progress.map(point -> point.key().copy())
                 .orElseGet(() -> new FullCopy(cluster.clusterId(), id, FullCopy.keyId(settings.secret)));
         this.store = new BackupStore(settings.store, copy, settings.secret);
@@ -164,6 +175,14 @@ final class BackupSession {
                         this::readReports));
         this.checkNanos = settings.nanos.getAsLong();
         this.expiryNanos = checkNanos;
+    }
+
+    private static Optional<RestorePoint> read(BackupReader reader, ManifestKey key) throws IOException {
+        try {
+            return reader.canRead(key.copy()) ? Optional.of(reader.read(key)) : Optional.empty();
+        } catch (DamagedObjectException e) {
+            return Optional.empty();
+        }
     }
 
     private static List<String> forgotten(NavigableSet<String> known, Catalog catalog) {
@@ -216,6 +235,13 @@ final class BackupSession {
      * Ends the session and throws if its marker is missing or damaged in the store, or a newer writer has registered.
      */
     void probe() throws IOException {
+        requireMarker();
+        if (Reports.hasDamage(store)) {
+            reports = Reports.list(settings.store, store.copy());
+        }
+    }
+
+    private void requireMarker() throws IOException {
         requireNewest(cluster.writers());
         try {
             store.marker(id);
@@ -225,7 +251,7 @@ final class BackupSession {
     }
 
     private void readReports() throws IOException {
-        probe();
+        requireMarker();
         reports = Reports.list(settings.store, store.copy());
         if (!ancestry.containsAll(reports.writers())) {
             throw end("another cluster with the same id writes to the backup; a new full copy begins");

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Flushes {
 
     private static final int REASONS_MAX = 3;
+    private static final long RECENT_MS = 5000;
 
     private final Backend backend;
     private final LocalLogs logs;
@@ -63,7 +64,14 @@ final class Flushes {
         var topic = Optional.ofNullable(request.topic()).flatMap(backend.metadata()::topic);
         var deleted = topic.filter(_ -> request.deletesTopic());
         deleted.ifPresent(known -> gaps.deleting(known.id(), known.name()));
-        if (topic.isEmpty() || newest.isEmpty() || !covers(newest.get(), topic.get(), request, deadline)) {
+        // Storing a restore point checks the manifests, so only a recent one is trusted with the last copy of a topic.
+        boolean trusted = newest.filter(point -> deleted.isEmpty()
+                        || Math.abs(System.currentTimeMillis() - point.key().timeMs()) < RECENT_MS)
+                .isPresent();
+        if (topic.isEmpty()
+                || newest.isEmpty()
+                || (!trusted && failure.isEmpty())
+                || !covers(newest.get(), topic.get(), request, deadline)) {
             if (failure.isPresent()) {
                 return new BackupRequest.Flushed(failure.get());
             }

@@ -4,6 +4,7 @@ import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.backup.Gap;
 import io.takhin.common.backup.write.GapLog;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -40,6 +41,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -56,8 +59,14 @@ final class GuardedBackend implements Backend {
     private final AppendGate transactions;
     private final @Nullable Function<BackupRequest.Flush, CompletableFuture<Void>> flush;
     private final Duration flushTimeout;
-    private final InFlight clientAppends = new InFlight();
+    private final Map<TopicId, TopicAppends> clientAppends = new ConcurrentHashMap<>();
     private volatile boolean stopping;
+
+    /** The appends of clients to one topic. */
+    private static final class TopicAppends {
+        final InFlight inFlight = new InFlight();
+        volatile long pausedUntilNanos = System.nanoTime();
+    }
 
     /**
      * Wraps a backend.
@@ -78,7 +87,17 @@ final class GuardedBackend implements Backend {
     /** Refuses further records of clients; completes when the earlier ones have been answered. */
     CompletableFuture<Void> stopClientAppends() {
         stopping = true;
-        return clientAppends.drained();
+        return CompletableFuture.allOf(clientAppends.values().stream()
+                .map(topic -> topic.inFlight.drained())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Refuses records of clients for a topic for some ms; completes when the earlier ones have been answered. */
+    CompletableFuture<Void> pauseClientAppends(TopicId topic, long ms) {
+        clientAppends.keySet().removeIf(known -> backend.metadata().topic(known).isEmpty());
+        var appends = clientAppends.computeIfAbsent(topic, _ -> new TopicAppends());
+        appends.pausedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+        return appends.inFlight.drained();
     }
 
     @Override
@@ -95,9 +114,11 @@ final class GuardedBackend implements Backend {
         if (flush == null) {
             return backend.append(partition, request);
         }
-        return stopping
-                ? CompletableFuture.completedFuture(Outcome.reject(Rejection.Reason.NOT_READY, "the node is stopping"))
-                : clientAppends.track(backend.append(partition, request));
+        var appends = clientAppends.computeIfAbsent(partition.topicId(), _ -> new TopicAppends());
+        return appends.inFlight.track(() -> stopping || System.nanoTime() - appends.pausedUntilNanos < 0
+                ? CompletableFuture.completedFuture(Outcome.reject(
+                        Rejection.Reason.NOT_READY, stopping ? "the node is stopping" : "the topic is being deleted"))
+                : backend.append(partition, request));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** Counts requests that have not been answered. Thread-safe, without a lock. */
 final class InFlight {
@@ -12,15 +13,24 @@ final class InFlight {
     private final AtomicReference<CompletableFuture<Void>> waiting =
             new AtomicReference<>(CompletableFuture.completedFuture(null));
 
-    /** Counts a request until it completes, and returns it. */
-    <T> CompletableFuture<T> track(CompletableFuture<T> request) {
+    /** Starts a request, and counts it from before its start until it completes. */
+    <T> CompletableFuture<T> track(Supplier<CompletableFuture<T>> start) {
         count.incrementAndGet();
-        var _ = request.whenComplete((_, _) -> {
-            if (count.decrementAndGet() == 0) {
-                Objects.requireNonNull(waiting.get()).complete(null);
-            }
-        });
+        CompletableFuture<T> request;
+        try {
+            request = start.get();
+        } catch (RuntimeException e) {
+            ended();
+            throw e;
+        }
+        var _ = request.whenComplete((_, _) -> ended());
         return request;
+    }
+
+    private void ended() {
+        if (count.decrementAndGet() == 0) {
+            Objects.requireNonNull(waiting.get()).complete(null);
+        }
     }
 
     /** Completes when no request is in flight. */

@@ -1,6 +1,7 @@
 package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.metrics.BackupProgress;
@@ -16,9 +17,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -46,6 +50,7 @@ class BackupIT {
             // Given: no restore point comes about by itself after the first of each leader
             cluster.set("TAKHIN_BACKUP_URL", store.toUri().toString());
             cluster.set("TAKHIN_BACKUP_INTERVAL", "1h");
+            cluster.set("TAKHIN_TOPICS_AUTO_CREATE", "false");
             cluster.startVoters(1, 2, 3);
             for (var topic : List.of("orders", "trimmed", "deleted")) {
                 cluster.call(
@@ -55,6 +60,7 @@ class BackupIT {
             }
             var bootstrap = Map.<String, Object>of(
                     "bootstrap.servers", cluster.kafka(1) + "," + cluster.kafka(2) + "," + cluster.kafka(3));
+            int deleted;
             var alive = new ArrayList<>(List.of(1, 2, 3));
             try (var producer = new KafkaProducer<>(bootstrap, new StringSerializer(), new StringSerializer());
                     var admin = Admin.create(bootstrap)) {
@@ -74,14 +80,14 @@ class BackupIT {
                         .all()
                         .get();
                 write(producer, "deleted", 100);
-                admin.deleteTopics(List.of("deleted")).all().get();
+                deleted = 100 + deleteUnderLoad(admin, bootstrap);
                 write(producer, "orders", 100);
             }
             cluster.terminate(alive.getFirst());
 
             // Then
             assertEquals(100, records(store, "before trimming topic trimmed", "trimmed"));
-            assertEquals(100, records(store, "before deleting topic deleted", "deleted"));
+            assertTrue(records(store, "before deleting topic deleted", "deleted") >= deleted);
             assertEquals(RECORDS + 100, records(store, "before stopping node " + alive.getFirst(), "orders"));
             assertEquals(
                     List.of(),
@@ -133,6 +139,31 @@ class BackupIT {
 
             // Then
             awaitProblem(cluster, "has not answered for");
+        }
+    }
+
+    /** Deletes a topic while a producer writes to it, and returns the number of records that were acknowledged. */
+    private static int deleteUnderLoad(Admin admin, Map<String, Object> bootstrap) throws Exception {
+        var acknowledged = new AtomicInteger();
+        var producer = new KafkaProducer<>(bootstrap, new StringSerializer(), new StringSerializer());
+        try {
+            producer.send(new ProducerRecord<>("deleted", "first")).get();
+            var deletion = admin.deleteTopics(List.of("deleted"))
+                    .all()
+                    .toCompletionStage()
+                    .toCompletableFuture();
+            while (!deletion.isDone()) {
+                var answer = new CompletableFuture<Void>();
+                var _ = producer.send(new ProducerRecord<>("deleted", "more"), (_, failure) -> {
+                    acknowledged.addAndGet(failure == null ? 1 : 0);
+                    answer.complete(null);
+                });
+                CompletableFuture.anyOf(answer, deletion).get();
+            }
+            deletion.get();
+            return 1 + acknowledged.get();
+        } finally {
+            producer.close(Duration.ZERO);
         }
     }
 

@@ -192,6 +192,7 @@ class DirectoryRestoreTest {
         var other = whole(8, 11, later);
 
         // When
+        assertThrows(TakhinException.class, () -> UnfinishedRestore.requireNone(directory));
         var refused = assertThrows(TakhinException.class, () -> restore(other.get()));
         var restored = restore(whole.get());
 
@@ -236,6 +237,21 @@ class DirectoryRestoreTest {
         // Then
         var refused = assertThrows(TakhinException.class, () -> rehearsal.compare(directory));
         assertTrue(refused.getMessage().endsWith("the records of orders-0 differ"), refused.getMessage());
+    }
+
+    @Test
+    void namesATopicWhoseNewestRecordHasPassedItsRetention() throws IOException {
+        // Given
+        var input = stored(Records.batchAt(1000, "a")).get();
+        DirectoryRestore.dryRun(NODE, input, _ -> {});
+
+        // Then
+        assertEquals(
+                List.of(),
+                DirectoryRestore.expiredTopics(input, Duration.ofDays(7).toMillis() + 500));
+        assertEquals(
+                List.of("orders"),
+                DirectoryRestore.expiredTopics(input, Duration.ofDays(7).toMillis() + 1500));
     }
 
     @Test

@@ -1,16 +1,19 @@
 package io.takhin.daemon.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.backup.BackupCheck;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.BackupSecret;
+import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.Gap;
 import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.ObjectRef;
+import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.write.GapLog;
 import io.takhin.common.error.TakhinException;
@@ -24,6 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life of a continuous backup, one event at a time. */
 class BackupSessionTest {
@@ -209,10 +214,82 @@ class BackupSessionTest {
         // Then
         long sinceMs = before.key().timeMs();
         long untilMs = after.key().timeMs();
-        var expected =
-                List.of(new Gap("dropped", sinceMs, untilMs, 0, true), new Gap("orders", sinceMs, untilMs, 2, false));
+        var expected = List.of(
+                new Gap("dropped", sinceMs, untilMs, 0, Gap.Cause.TOPIC_DELETED),
+                new Gap("orders", sinceMs, untilMs, 2, Gap.Cause.TRIMMED));
         assertEquals(expected, reader().read(point("f").key()).gaps());
         assertEquals(expected, session.progress(1).gaps());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void recordsARollbackOfTheDisks(int writtenAfterwards) throws IOException {
+        // Given
+        point("a");
+        var disks = cluster.copy();
+        write("b");
+        var last = point("c");
+
+        // When
+        IntStream.range(0, writtenAfterwards)
+                .forEach(_ -> disks.log("orders", 0).append(SimulatedLog.batch(0, "", "x")));
+        var next = disks.session(store, Optional.empty(), new GapLog()).storeRestorePoint("");
+
+        // Then
+        assertEquals(
+                List.of(new Gap("orders", last.key().timeMs(), next.key().timeMs(), 0, Gap.Cause.ROLLED_BACK)),
+                next.gaps());
+    }
+
+    @Test
+    void recordsGapsAcrossAChangeOfTheKey() throws IOException {
+        // Given
+        cluster.create("dropped", 1, false);
+        session = cluster.session(store, Optional.of(OLD), gaps);
+        point("a");
+        cluster.delete("dropped");
+
+        // When: the key is replaced on a running node, and then once more with a restart
+        session = cluster.session(store, Optional.of(NEW), gaps);
+        var known = point("b");
+        session = cluster.session(store, Optional.empty(), new GapLog());
+        var unknown = point("c");
+
+        // Then
+        assertEquals(
+                List.of(Gap.Cause.TOPIC_DELETED),
+                known.gaps().stream().map(Gap::cause).toList());
+        assertEquals(
+                List.of(Gap.Cause.UNKNOWN),
+                unknown.gaps().stream().map(Gap::cause).toList());
+    }
+
+    @Test
+    void storesNoDeltaToALostManifest() throws IOException {
+        // Given
+        point("a");
+        store.lose(store.keys("/manifests/"));
+
+        // Then
+        assertEquals(List.of("a", "b"), values(point("b")));
+    }
+
+    @Test
+    void checksTheStoreAsSoonAsAVerificationReportsDamage() throws IOException {
+        // Given
+        point("a");
+        session.maintain();
+        assertFalse(session.isMaintenanceDue());
+        store.flip(store.keys("/records/").getFirst());
+
+        // When
+        Reports.putDamage(new BackupStore(store, session.copy(), Optional.empty()), store.keys("/records/"));
+        session.probe();
+
+        // Then
+        assertTrue(session.isMaintenanceDue());
+        session.maintain();
+        assertEquals(List.of(), verify().problems());
     }
 
     @Test

@@ -90,7 +90,7 @@ final class BackupSimulation {
                 var keys = result.get().problems().stream()
                         .map(BackupCheck.Problem::key)
                         .toList();
-                Reports.putDamage(new BackupStore(store, session.copy(), secret), cluster.nowMs(), keys);
+                Reports.putDamage(new BackupStore(store, session.copy(), secret), keys);
             }
         }
         assertTrue(isCurrent(result), "the newest restore point is not intact after the faults have stopped");

@@ -103,7 +103,8 @@ public final class BackupWriter {
     }
 
     /** The collaborators that all {@link PartitionCopy} instances of a writer share. */
-    record Context(BackupStore store, String writer, ClusterSource source, Folding folding, LongSupplier nanos) {}
+    record Context(
+            BackupStore store, String writer, ClusterSource source, Folding folding, GapLog gaps, LongSupplier nanos) {}
 
     /** A cut with the times at which it began and was complete, in ms since the epoch. */
     private record Timed(Cut cut, long startedMs, long timeMs) {}
@@ -124,7 +125,7 @@ public final class BackupWriter {
             Options options) {
         this.options = options;
         this.gaps = options.gaps;
-        this.context = new Context(store, id, source, new Folding(store, id), options.nanos);
+        this.context = new Context(store, id, source, new Folding(store, id), options.gaps, options.nanos);
         this.chain = new ManifestChain(store, id, options.chainAgeMax);
         this.newest = newest.orElse(null);
         this.manifestNanos = options.nanos.getAsLong();
@@ -210,8 +211,11 @@ public final class BackupWriter {
         gaps.saw(names, startedNanos);
         copies.keySet().removeIf(partition -> !names.containsKey(partition.topicId()));
         for (var extent : made.extents()) {
-            copies.computeIfAbsent(extent.id(), id -> new PartitionCopy(id, StoredPartition.EMPTY))
-                    .aim(extent, startedNanos);
+            var copy = copies.computeIfAbsent(extent.id(), id -> new PartitionCopy(id, StoredPartition.EMPTY));
+            if (copy.stored().end() > extent.end()) {
+                gaps.rolledBack(extent.topic());
+            }
+            copy.aim(extent, startedNanos);
         }
         cut = timed;
         return timed;
@@ -315,7 +319,7 @@ public final class BackupWriter {
         partitions.values().removeIf(StoredPartition.EMPTY::equals);
         var last = newest;
         boolean complete = problems.isEmpty();
-        var known = last == null ? List.<Gap>of() : complete ? gaps.after(last, made, current.timeMs) : last.gaps();
+        var known = complete ? gaps.until(made, current.timeMs) : last == null ? List.<Gap>of() : last.gaps();
         var unfinished = new ArrayList<>(problems.subList(0, Math.min(PROBLEMS_LISTED, problems.size())));
         if (problems.size() > PROBLEMS_LISTED) {
             unfinished.add((problems.size() - PROBLEMS_LISTED) + " more partitions are not complete");

@@ -1,15 +1,21 @@
 package io.takhin.common.backup.write;
 
 import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.model.TopicId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the records that no restore point has: those that were written after one restore point and deleted before the
@@ -28,6 +34,30 @@ public final class GapLog {
 
     /** The topics whose records were all in a restore point when their deletion was requested, and since when. */
     private final Map<TopicId, Long> covered = new HashMap<>();
+
+    /** The topics whose logs no longer continue what was stored. */
+    private final Set<TopicId> rolledBack = new HashSet<>();
+
+    /**
+     * The cluster's last restore point, which may be in another full copy; null if there is none or it is unreadable.
+     */
+    private @Nullable RestorePoint baseline;
+
+    /** The time of the last restore point if it is unreadable, otherwise 0. */
+    private long unreadableMs;
+
+    /** Sets the cluster's last restore point when a writer begins, with its content if that could be read. */
+    public synchronized void continueAfter(ManifestKey key, Optional<RestorePoint> point) {
+        if (baseline == null || ManifestKey.ORDER.compare(baseline.key(), key) < 0) {
+            baseline = point.orElse(null);
+            unreadableMs = key.timeMs();
+        }
+    }
+
+    /** Notes that the log of a partition has lost records that were stored. */
+    synchronized void rolledBack(TopicId topic) {
+        rolledBack.add(topic);
+    }
 
     /** The reason of a restore point that is made because a topic is about to be deleted. */
     public static String beforeDeleting(String topic) {
@@ -53,11 +83,18 @@ public final class GapLog {
     }
 
     /**
-     * The gaps of a restore point, followed by those between it and a cut.
+     * The gaps of the last restore point, followed by those between it and a cut.
      *
      * @param timeMs the time of the cut
      */
-    synchronized List<Gap> after(RestorePoint last, Cut cut, long timeMs) {
+    synchronized List<Gap> until(Cut cut, long timeMs) {
+        if (baseline != null) {
+            return after(baseline, cut, timeMs);
+        }
+        return unreadableMs == 0 ? List.of() : List.of(new Gap("", unreadableMs, timeMs, 0, Gap.Cause.UNKNOWN));
+    }
+
+    private List<Gap> after(RestorePoint last, Cut cut, long timeMs) {
         var names = cut.metadata().names();
         long sinceMs = last.key().timeMs();
         var found = new TreeMap<String, Gap>();
@@ -65,7 +102,7 @@ public final class GapLog {
             long records = extent.start() - last.partition(extent.id()).end();
             if (records > 0) {
                 var topic = Objects.requireNonNull(names.get(extent.topic()));
-                found.merge(topic, new Gap(topic, sinceMs, timeMs, records, false), GapLog::joined);
+                found.merge(topic, new Gap(topic, sinceMs, timeMs, records, Gap.Cause.TRIMMED), GapLog::joined);
             }
         }
         // Another writer may have made the last restore point for the deletion.
@@ -74,14 +111,24 @@ public final class GapLog {
         before.putAll(last.metadata().names());
         before.forEach((id, topic) -> {
             if (!names.containsKey(id) && !covered.containsKey(id) && !reasons.contains(beforeDeleting(topic))) {
-                found.merge(topic, new Gap(topic, sinceMs, timeMs, 0, true), GapLog::joined);
+                found.merge(topic, new Gap(topic, sinceMs, timeMs, 0, Gap.Cause.TOPIC_DELETED), GapLog::joined);
             }
         });
+        for (var id : rolledBack) {
+            var topic = before.get(id);
+            if (topic != null) {
+                found.merge(topic, new Gap(topic, sinceMs, timeMs, 0, Gap.Cause.ROLLED_BACK), GapLog::joined);
+            }
+        }
         found.keySet().removeIf(Gap::isExpectedIn);
         var gaps = new ArrayList<Gap>();
         for (var gap : last.gaps()) {
             // A topic whose retention is shorter than the interval has one growing gap, and displaces no others.
-            if (gap.untilMs() == sinceMs && found.containsKey(gap.topic())) {
+            var next = found.get(gap.topic());
+            if (gap.untilMs() == sinceMs
+                    && gap.cause() == Gap.Cause.TRIMMED
+                    && next != null
+                    && next.cause() == Gap.Cause.TRIMMED) {
                 found.merge(gap.topic(), gap, GapLog::joined);
             } else {
                 gaps.add(gap);
@@ -97,11 +144,13 @@ public final class GapLog {
                 Math.min(one.sinceMs(), other.sinceMs()),
                 Math.max(one.untilMs(), other.untilMs()),
                 one.records() + other.records(),
-                one.topicDeleted() || other.topicDeleted());
+                Collections.max(List.of(one.cause(), other.cause())));
     }
 
     /** Forgets what a new restore point has recorded. */
     synchronized void recorded(RestorePoint point) {
+        baseline = point;
+        rolledBack.clear();
         seen.clear();
         covered.keySet().retainAll(point.metadata().names().keySet());
     }

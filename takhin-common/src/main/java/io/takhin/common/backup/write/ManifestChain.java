@@ -6,6 +6,7 @@ import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.RestorePoint;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,8 @@ final class ManifestChain {
         if (before != null
                 && (bytesLeft <= 0
                         || sequence - before.key().base() > DELTAS_MAX
-                        || Math.abs(timeMs - baseMs) > ageMax.toMillis())) {
+                        || Math.abs(timeMs - baseMs) > ageMax.toMillis()
+                        || !isStored(before.key()))) {
             before = null;
         }
         long base = before == null ? sequence : before.key().base();
@@ -70,5 +72,16 @@ final class ManifestChain {
         bytesLeft = before == null ? bytes : bytesLeft - bytes;
         baseMs = before == null ? timeMs : baseMs;
         return point;
+    }
+
+    /** Whether the store still lists every manifest of a chain up to one. A delta to a lost one would be useless. */
+    private boolean isStored(ManifestKey last) throws IOException {
+        var listed = new HashSet<String>();
+        store.store().list(last.chainPrefix(), object -> {
+            if (object.bytes() > 0) {
+                listed.add(object.key());
+            }
+        });
+        return listed.size() > last.sequence() - last.base();
     }
 }

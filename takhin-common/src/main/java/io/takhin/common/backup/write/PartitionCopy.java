@@ -149,6 +149,13 @@ final class PartitionCopy {
         boolean continues =
                 !result.holes() && stored.tail() != null && stored.tail().equals(result.previous());
         if (!continues && !isFollowed(context.nanos().getAsLong())) {
+            // Compaction rewrites batches too, so only in other topics does another checksum prove other records.
+            if (!target.compacted()
+                    && result.previous() != null
+                    && stored.tail() != null
+                    && !stored.tail().equals(result.previous())) {
+                context.gaps().rolledBack(id.topicId());
+            }
             restart();
             return;
         }
