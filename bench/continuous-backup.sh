@@ -50,7 +50,7 @@ read -ru 3 || die "the load generator failed: $(tail "$bench_dir/load.log")"
 before=$(backup_ms)
 until read -ru 3 -t 10 line; do
   (($? > 128)) || die "the load generator failed: $(tail "$bench_dir/load.log")"
-  find "$memory" -path '*/records/*' -type f -mmin +1 -delete
+  find "$memory" -path '*/records/*' -type f -mmin +3 -delete
 done
 echo "$line"
 cat <&3
