@@ -256,7 +256,7 @@ public final class BackupListCommand implements Command {
                 Text.count(gap.records(), "record") + " of " + gap.topic() + " were deleted" + between
                         + ", and are in no restore point";
             case TOPIC_DELETED ->
-                "topic " + gap.topic() + " was deleted, and any records that it got after " + since
+                "topic " + gap.topic() + " was deleted or rolled back, and any records that it got after " + since
                         + " are in no restore point";
             case ROLLED_BACK ->
                 "the cluster lost records of " + gap.topic() + between

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param start its first offset
  * @param end the offset after its last record
  * @param tail the checksum of the batch that ends at {@code end}, by which a later writer recognises that the log still
- *     continues these records; null if compaction had removed that batch
+ *     continues these records; null if compaction had removed or rewritten that batch
  * @param objects the objects that cover these offsets, in order
  */
 public record StoredPartition(

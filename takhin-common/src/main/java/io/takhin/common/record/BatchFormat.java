@@ -76,6 +76,9 @@ public final class BatchFormat {
     /** Attribute bit of batches with a transaction marker instead of records. */
     public static final int CONTROL = 0x20;
 
+    /** Attribute bit of batches for which compaction has set the time at which it removes them (KIP-534). */
+    public static final int DELETE_HORIZON = 0x40;
+
     /** Maximum size of a batch, in bytes: a value of 64 MiB with its key and headers. */
     @Limit(of = "Record batch, whatever the topic's max.message.bytes", value = "refused with MESSAGE_TOO_LARGE")
     public static final int BYTES_MAX = 65 << 20;

@@ -2,6 +2,7 @@ package io.takhin.daemon.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +17,10 @@ import io.takhin.common.backup.ObjectRef;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.write.GapLog;
+import io.takhin.common.backup.write.Upload;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.Records;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -239,6 +243,17 @@ class BackupSessionTest {
         assertEquals(
                 List.of(new Gap("orders", last.key().timeMs(), next.key().timeMs(), 0, Gap.Cause.ROLLED_BACK)),
                 next.gaps());
+    }
+
+    @Test
+    void recognisesABatchThatSpansTheStoredEndButNotOneThatCompactionHasRewritten() {
+        // Given
+        var upload = new Upload(cluster.id("orders", 0), 2, 5, session.copy().id(), 1);
+        var spanning = Records.batch("a", "b", "c");
+
+        // Then
+        assertEquals(spanning.getInt(BatchFormat.CRC), upload.checksumIfPrevious(spanning, 0));
+        assertNull(upload.checksumIfPrevious(spanning.putInt(BatchFormat.COUNT, 2), 0));
     }
 
     @Test

@@ -149,9 +149,8 @@ final class PartitionCopy {
         boolean continues =
                 !result.holes() && stored.tail() != null && stored.tail().equals(result.previous());
         if (!continues && !isFollowed(context.nanos().getAsLong())) {
-            // Compaction rewrites batches too, so only in other topics does another checksum prove other records.
-            if (!target.compacted()
-                    && result.previous() != null
+            // Neither batch was rewritten by compaction, so another checksum proves that the log has other records.
+            if (result.previous() != null
                     && stored.tail() != null
                     && !stored.tail().equals(result.previous())) {
                 context.gaps().rolledBack(id.topicId());

@@ -27,8 +27,9 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
      *
      * @param object the object; null if there were no batches
      * @param end the offset up to which the partition was read
-     * @param tail the checksum of the batch that ends at {@code end}; null if there is none
-     * @param previous the checksum of the log's batch that ends at {@code from}; null if there is none
+     * @param tail the checksum of the batch that ends at {@code end}; null if it was removed or rewritten
+     * @param previous the checksum of the log's batch with the offset before {@code from}; null if it was removed or
+     *     rewritten
      * @param holes whether records were missing in the log, because they were compacted or deleted
      * @param problem why the log can't be read now; null if it was
      */
@@ -46,9 +47,22 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
         }
     }
 
-    /** The checksum of a batch if it ends at {@link #from}, otherwise null. Only its header is needed. */
+    /**
+     * The checksum of a batch if it has the offset before {@link #from} and compaction has not rewritten it, otherwise
+     * null. Only its header is needed.
+     */
     public @Nullable Integer checksumIfPrevious(ByteBuffer batches, int at) {
-        return BatchFormat.endOffsetAt(batches, at) == from ? batches.getInt(at + BatchFormat.CRC) : null;
+        return batches.getLong(at) < from && BatchFormat.endOffsetAt(batches, at) >= from
+                ? originalChecksum(batches, at)
+                : null;
+    }
+
+    /** The checksum with which a batch was appended, and which it has on every replica; null if it was rewritten. */
+    private static @Nullable Integer originalChecksum(ByteBuffer batches, int at) {
+        boolean rewritten =
+                batches.getInt(at + BatchFormat.COUNT) < BatchFormat.endOffsetAt(batches, at) - batches.getLong(at)
+                        || (batches.getShort(at + BatchFormat.ATTRIBUTES) & BatchFormat.DELETE_HORIZON) != 0;
+        return rewritten ? null : batches.getInt(at + BatchFormat.CRC);
     }
 
     /**
@@ -66,11 +80,11 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
         @Nullable Integer tail = previous;
         for (int at = batches.position(); at < batches.limit(); at += (int) BatchFormat.sizeAt(batches, at)) {
             long base = batches.getLong(at);
-            tail = batches.getInt(at + BatchFormat.CRC);
+            tail = originalChecksum(batches, at);
             var crc = new CRC32C();
             crc.update(batches.slice(
                     at + BatchFormat.ATTRIBUTES, (int) BatchFormat.sizeAt(batches, at) - BatchFormat.ATTRIBUTES));
-            if ((int) crc.getValue() != tail) {
+            if ((int) crc.getValue() != batches.getInt(at + BatchFormat.CRC)) {
                 return Result.unreadable("checksum mismatch at offset " + base);
             }
             holes |= base > end || batches.getInt(at + BatchFormat.COUNT) < BatchFormat.endOffsetAt(batches, at) - base;
