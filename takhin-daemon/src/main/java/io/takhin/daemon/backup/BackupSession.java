@@ -281,7 +281,12 @@ final class BackupSession {
 
     /** The newest restore point, unless it is known to be damaged. */
     Optional<RestorePoint> newest() {
-        return ended || repairs.problem().isPresent() ? Optional.empty() : writer.newest();
+        return ended || isSuspect() || repairs.problem().isPresent() ? Optional.empty() : writer.newest();
+    }
+
+    /** Whether a verification has reported damage that has not been checked yet. */
+    boolean isSuspect() {
+        return !reports.damageReports().isEmpty();
     }
 
     /** Returns the damage that checks have found in the store and that is not repaired yet. */
@@ -293,8 +298,7 @@ final class BackupSession {
     boolean isMaintenanceDue() {
         return writer.newest().isPresent()
                 && !repairs.isPending()
-                && (settings.nanos.getAsLong() - checkNanos >= 0
-                        || !reports.damageReports().isEmpty());
+                && (settings.nanos.getAsLong() - checkNanos >= 0 || isSuspect());
     }
 
     /**

@@ -117,9 +117,12 @@ final class ContinuousBackup implements AutoCloseable {
                     backoff = TICK;
                 } catch (IOException | RuntimeException e) {
                     storing.fails(e, store.failingSinceNanos());
-                    pauseNanos = (flushes.isWanted() ? FLUSH_BACKOFF : backoff).toNanos();
-                    backoff = Collections.min(
-                            List.of(backoff.multipliedBy(2), cluster.leads() ? BACKOFF_MAX : TICK, options.interval()));
+                    boolean awaited = flushes.isWanted();
+                    pauseNanos = (awaited ? FLUSH_BACKOFF : backoff).toNanos();
+                    backoff = awaited
+                            ? backoff
+                            : Collections.min(List.of(
+                                    backoff.multipliedBy(2), cluster.leads() ? BACKOFF_MAX : TICK, options.interval()));
                 }
                 if (wakeUp.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
                     wakeUp.drainPermits();
@@ -137,6 +140,14 @@ final class ContinuousBackup implements AutoCloseable {
      */
     private long lead() throws IOException {
         var current = currentSession();
+        if (flushes.isWanted()) {
+            // Records are about to be deleted, so reported damage has to be repaired while the logs still have them.
+            current.probe();
+            if (current.isSuspect()) {
+                maintainIfDue(current);
+                awaitMaintenance(FIRST_CHECK_TIMEOUT);
+            }
+        }
         long nowNanos = System.nanoTime();
         if (nowNanos - pointNanos >= 0
                 || flushes.isWanted()
@@ -190,17 +201,22 @@ final class ContinuousBackup implements AutoCloseable {
         pointNanos = sessionNanos;
         maintenanceNanos = sessionNanos;
         maintainIfDue(opened);
-        try {
-            BackupPeers.await(maintenance, sessionNanos + (flushes.isWanted() ? 0 : FIRST_CHECK_TIMEOUT.toNanos()));
-        } catch (IOException e) {
-            // The check of a large backup takes longer. It continues while the next restore points are stored.
-        }
+        awaitMaintenance(flushes.isWanted() ? Duration.ZERO : FIRST_CHECK_TIMEOUT);
         session = opened;
         return opened;
     }
 
+    private void awaitMaintenance(Duration timeout) {
+        try {
+            BackupPeers.await(maintenance, System.nanoTime() + timeout.toNanos());
+        } catch (IOException e) {
+            // A large backup is checked while the next restore points are stored.
+        }
+    }
+
     private void maintainIfDue(BackupSession current) {
-        if (maintenance.isDone() && System.nanoTime() - maintenanceNanos >= 0 && current.isMaintenanceDue()) {
+        boolean backsOff = maintaining.failure().isPresent() && System.nanoTime() - maintenanceNanos < 0;
+        if (maintenance.isDone() && !backsOff && current.isMaintenanceDue()) {
             maintenanceNanos = System.nanoTime() + Math.min(options.interval().toNanos(), BACKOFF_MAX.toNanos());
             maintenance = checks.submit(() -> {
                 try {
@@ -331,6 +347,8 @@ final class ContinuousBackup implements AutoCloseable {
         var current = Optional.ofNullable(session);
         return failure(tolerance, List.of(storing, maintaining))
                 .or(() -> current.flatMap(known -> known.repairs().problem()))
+                .or(() -> current.filter(BackupSession::isSuspect)
+                        .map(_ -> "takhin backup verify has reported damage, which is being checked"))
                 .or(() -> current.flatMap(BackupSession::rival))
                 .or(() -> current.flatMap(_ -> lag()));
     }

@@ -22,6 +22,7 @@ final class Flushes {
 
     private static final int REASONS_MAX = 3;
     private static final long RECENT_MS = 5000;
+    private static final long ATTEMPT_MS = 1500;
 
     private final Backend backend;
     private final LocalLogs logs;
@@ -73,7 +74,8 @@ final class Flushes {
                 || (!trusted && failure.isEmpty())
                 || !covers(newest.get(), topic.get(), request, deadline)) {
             if (failure.isPresent()) {
-                return new BackupRequest.Flushed(failure.get());
+                // The store may be back, which one short attempt shows.
+                deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.waitMs(), ATTEMPT_MS));
             }
             var stored = join(request.reason(), deadline);
             wakeUp.run();
@@ -83,7 +85,8 @@ final class Flushes {
                 if (stored.isCompletedExceptionally()) {
                     throw e;
                 }
-                return new BackupRequest.Flushed("timed out after " + request.waitMs() + " ms waiting for the backup");
+                return new BackupRequest.Flushed(
+                        failure.orElse("timed out after " + request.waitMs() + " ms waiting for the backup"));
             }
         }
         deleted.ifPresent(known -> {

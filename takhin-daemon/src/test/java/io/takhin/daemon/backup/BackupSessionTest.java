@@ -257,6 +257,22 @@ class BackupSessionTest {
     }
 
     @Test
+    void recordsAGapForASecondTopicOfTheSameName() throws IOException {
+        // Given
+        cluster.create("twice", 1, false);
+        session.storeRestorePoint(GapLog.beforeDeleting("twice"));
+        cluster.delete("twice");
+
+        // When
+        gaps.deleting(cluster.create("twice", 1, false).id(), "twice");
+        cluster.delete("twice");
+
+        // Then
+        assertEquals(
+                List.of("twice"), point("a").gaps().stream().map(Gap::topic).toList());
+    }
+
+    @Test
     void recordsGapsAcrossAChangeOfTheKey() throws IOException {
         // Given
         cluster.create("dropped", 1, false);
@@ -303,6 +319,7 @@ class BackupSessionTest {
 
         // Then
         assertTrue(session.isMaintenanceDue());
+        assertEquals(-1, session.progress(1).ageMs(), "no restore point is reported until the check");
         session.maintain();
         assertEquals(List.of(), verify().problems());
     }

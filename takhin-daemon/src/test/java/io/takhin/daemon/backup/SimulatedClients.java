@@ -34,6 +34,12 @@ final class SimulatedClients {
     static final String TEMPORARY = "temporary";
     static final String COPIER = "copier";
 
+    /**
+     * The load ends after this many steps. Clients write during every request, so in a run whose copies are slower than
+     * its compaction, each new copy would otherwise make the logs longer for the next one.
+     */
+    private static final long STEPS_MAX = 6000;
+
     /** All transactions by the value of their records. */
     final Map<String, Transaction> transactions = new LinkedHashMap<>();
 
@@ -62,7 +68,7 @@ final class SimulatedClients {
 
     /** Lets a few clients take a step. */
     void run() {
-        while (random.nextInt(5) < 2) {
+        while (cluster.step < STEPS_MAX && random.nextInt(5) < 2) {
             cluster.step++;
             cluster.elapsedMs += random.nextInt(3);
             int choice = random.nextInt(1000);

@@ -108,9 +108,11 @@ public final class GapLog {
         // Another writer may have made the last restore point for the deletion.
         var reasons = List.of(last.facts().reason().split(", ", -1));
         var before = new HashMap<>(seen);
-        before.putAll(last.metadata().names());
+        var inLast = last.metadata().names();
+        before.putAll(inLast);
         before.forEach((id, topic) -> {
-            if (!names.containsKey(id) && !covered.containsKey(id) && !reasons.contains(beforeDeleting(topic))) {
+            boolean madeForIt = inLast.containsKey(id) && reasons.contains(beforeDeleting(topic));
+            if (!names.containsKey(id) && !covered.containsKey(id) && !madeForIt) {
                 found.merge(topic, new Gap(topic, sinceMs, timeMs, 0, Gap.Cause.TOPIC_DELETED), GapLog::joined);
             }
         });
