@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs {@link BackupSimulation}. {@code -Dtakhin.seed=7} repeats one seed, {@code -Dtakhin.seeds=5000} runs more. */
+/** Runs {@link BackupSimulation}. {@code -Dtakhin.seed=7} repeats one seed, {@code -Dtakhin.seeds=500} runs more. */
 class BackupSimulationTest {
 
     private static final int INTERVALS = 50;
@@ -21,10 +21,10 @@ class BackupSimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @EnabledIfSystemProperty(named = "takhin.seeds", matches = "\\d+", disabledReason = "takes a second for each seed")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void alsoForHundredsOfSeeds() {
-        run(1000, Integer.getInteger("takhin.seeds", 200));
+        run(1000, Integer.getInteger("takhin.seeds"));
     }
 
     private static void run(long first, int seeds) {
