@@ -336,9 +336,9 @@ class OperatorIT {
     }
 
     @Test
-    void reportsASnapshotWhoseReaderWentAwayAsIncomplete() throws IOException, InterruptedException {
+    void reportsABackupWhoseReaderWentAwayAsIncomplete() throws IOException, InterruptedException {
         // Given
-        var process = builder(List.of("snapshot", "save", "-", "--bootstrap", address))
+        var process = builder(List.of("backup", "create", "-", "--bootstrap", address))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
 
