@@ -8,7 +8,6 @@ import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.DamagedObjectException;
 import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.Manifest;
-import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.Timeline;
@@ -24,7 +23,6 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,10 +40,8 @@ import org.slf4j.LoggerFactory;
  * {@link #storeRestorePoint}, another may call {@link #maintain}, and any thread may read its state.
  *
  * <p>A new session first commits its writer id to the cluster's metadata, which also holds the ids of recent writers.
- * These ids, and the earlier ones that their markers list, are the session's <em>ancestry</em>. The ancestry
- * distinguishes this cluster's manifests from those of a clone with the same cluster id, so the store needs no locks or
- * conditional requests. The session continues the newest full copy that its ancestry wrote with the current encryption
- * key. It begins a new full copy if there is none, or if a writer outside the ancestry has written to that copy.
+ * The session continues the newest full copy that its {@link Ancestry} wrote with the current encryption key. It begins
+ * a new full copy if there is none, or if a writer outside the ancestry has written to that copy.
  *
  * <p>A leader that has been deposed without knowing it may still store restore points. They are valid states of the
  * same cluster, and they can't overwrite those of its successor, because object names contain the writer id.
@@ -53,12 +49,6 @@ import org.slf4j.LoggerFactory;
 final class BackupSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupSession.class);
-
-    /**
-     * The metadata retains this many of the newest writer ids, and also this many of the newest ids whose markers are
-     * in the store. So sessions that fail before they store a marker can't displace the link to the existing backup.
-     */
-    private static final int WRITERS_KEPT = 8;
 
     /**
      * How many times per retention period expiry runs and a new chain of manifests begins, at least. A chain is a full
@@ -75,7 +65,7 @@ final class BackupSession {
     private final Settings settings;
     private final BackupStore store;
     private final String id;
-    private final Set<String> ancestry;
+    private final Ancestry ancestry;
     private final BackupWriter writer;
     private final Repairs repairs = new Repairs();
     private volatile Reports reports = new Reports(Set.of(), 0, List.of(), List.of());
@@ -129,42 +119,26 @@ final class BackupSession {
         var known = new TreeSet<>(cluster.writers());
         this.id = WriterMarker.idAfter(
                 Stream.concat(known.stream(), catalog.writers().stream()).toList(), settings.random);
-        var registered = cluster.register(id, forgotten(known, catalog));
+        var registered = cluster.register(id, Ancestry.forgotten(known, catalog));
         requireNewest(registered);
-        this.ancestry = catalog.ancestry(registered);
-
-        var reader = reader(catalog);
-        var manifests = usable(catalog);
-        var progress = reader.newest(manifests, _ -> true);
-        var newest = progress.isEmpty() || progress.get().key().complete()
-                ? progress
-                : reader.newest(manifests, point -> point.key().complete());
-        var last = catalog.of(ancestry).reversed().stream()
-                .filter(ManifestKey::complete)
-                .findFirst();
-        if (last.isPresent()) {
-            // If its manifest is damaged, the gaps are counted from the last one that can be read.
-            var readable = newest.isPresent()
-                            && last.get().copy().equals(newest.get().key().copy())
-                    ? newest
-                    : read(reader, last.get());
-            settings.gaps.continueAfter(last.get(), readable);
-        }
-        var copy = progress.map(point -> point.key().copy())
+        this.ancestry = new Ancestry(catalog.ancestry(registered));
+        var start = ancestry.start(reader(catalog), FullCopy.keyId(settings.secret), settings.gaps);
+        var copy = start.progress()
+                .map(point -> point.key().copy())
                 .orElseGet(() -> new FullCopy(cluster.clusterId(), id, FullCopy.keyId(settings.secret)));
         this.store = new BackupStore(settings.store, copy, settings.secret);
         var earlier =
                 registered.stream().filter(other -> !other.equals(id)).sorted().toList();
         store.putMarker(new WriterMarker(Manifest.VERSION, id, earlier, settings.origin, true));
-        if (progress.isEmpty()) {
+        if (start.progress().isEmpty()) {
             LOG.atInfo().addKeyValue("directory", copy.prefix()).log("the backup begins a full copy");
         }
         this.writer = new BackupWriter(
                 store,
                 id,
                 cluster,
-                progress,
-                newest,
+                start.progress(),
+                start.newest(),
                 new BackupWriter.Options(
                         settings.threads,
                         settings.interval.multipliedBy(2),
@@ -175,40 +149,6 @@ final class BackupSession {
                         this::readReports));
         this.checkNanos = settings.nanos.getAsLong();
         this.expiryNanos = checkNanos;
-    }
-
-    private static Optional<RestorePoint> read(BackupReader reader, ManifestKey key) throws IOException {
-        try {
-            return reader.canRead(key.copy()) ? Optional.of(reader.read(key)) : Optional.empty();
-        } catch (DamagedObjectException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static List<String> forgotten(NavigableSet<String> known, Catalog catalog) {
-        var forgotten = new TreeSet<>(known);
-        known.reversed().stream().limit(WRITERS_KEPT).forEach(forgotten::remove);
-        known.reversed().stream()
-                .filter(catalog.markers()::containsKey)
-                .limit(WRITERS_KEPT)
-                .forEach(forgotten::remove);
-        return List.copyOf(forgotten);
-    }
-
-    /**
-     * Returns the manifests of the full copy to continue, which is the newest one that the ancestry wrote with the
-     * current encryption key. The list is empty if there is no such copy, or if another cluster has written to it.
-     */
-    private List<ManifestKey> usable(Catalog catalog) {
-        var own = catalog.of(ancestry);
-        var keyId = FullCopy.keyId(settings.secret);
-        return own.reversed().stream()
-                .map(ManifestKey::copy)
-                .filter(copy -> copy.keyId().equals(keyId))
-                .findFirst()
-                .filter(copy -> ancestry.containsAll(catalog.copies().getOrDefault(copy, Set.of())))
-                .map(copy -> own.stream().filter(key -> key.copy().equals(copy)).toList())
-                .orElse(List.of());
     }
 
     private BackupReader reader(Catalog catalog) {
@@ -253,7 +193,7 @@ final class BackupSession {
     private void readReports() throws IOException {
         requireMarker();
         reports = Reports.list(settings.store, store.copy());
-        if (!ancestry.containsAll(reports.writers())) {
+        if (!ancestry.writers().containsAll(reports.writers())) {
             throw end("another cluster with the same id writes to the backup; a new full copy begins");
         }
     }
@@ -315,14 +255,14 @@ final class BackupSession {
         var reported = reports;
         var reader = reader(Catalog.read(settings.store, cluster.clusterId()));
         // This writer may have been deposed. Its successors must not be mistaken for another cluster.
-        var own = new HashSet<>(ancestry);
+        var own = new HashSet<>(ancestry.writers());
         own.addAll(cluster.writers());
         findOtherTimelines(reader.catalog(), own);
         new StoreCheck(reader, cluster, repairs, settings.random).run(point, reported.damagedKeys(store));
         if (!repairs.isPending()) {
             checkedMs = settings.clock.millis();
             if (settings.nanos.getAsLong() - expiryNanos >= 0) {
-                new Expiry(reader, ancestry, store.copy()).run(settings.retention, settings.interval);
+                new Expiry(reader, ancestry.writers(), store.copy()).run(settings.retention, settings.interval);
                 expiryNanos = settings.nanos.getAsLong() + expiryInterval().toNanos();
             }
         }
@@ -349,8 +289,16 @@ final class BackupSession {
                 .anyMatch(timeline -> timeline.manifests().getLast().timeMs() > sinceMs);
     }
 
-    /** Returns a message for the health report if a clone of this cluster has recently written to the same backup. */
-    Optional<String> rival() {
+    /** Returns a message for the health report if the backup is damaged, or if a clone of this cluster writes to it. */
+    Optional<String> problem() {
+        return repairs.problem()
+                .or(() -> isSuspect()
+                        ? Optional.of("takhin backup verify has reported damage, which is being checked")
+                        : Optional.empty())
+                .or(this::rival);
+    }
+
+    private Optional<String> rival() {
         return others.stream()
                 .filter(_ -> othersActive)
                 .findFirst()

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the first thread polls the leader for the state of the backup. It also checks that this node has the same store and
  * encryption key, which it needs to upload records and to take over as the writer.
  *
- * <p>An unresponsive store blocks only the backup's own threads. Metrics and health are computed from timestamps on the
- * caller's thread, so they report the problem even while those threads are blocked.
+ * <p>An unresponsive store blocks only the backup's own threads. {@link BackupProblems} reports it.
  */
 final class ContinuousBackup implements AutoCloseable {
 
@@ -48,10 +47,6 @@ final class ContinuousBackup implements AutoCloseable {
      */
     private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The health report shows a failure once it has lasted three backup intervals, within this and the next bound. */
-    private static final Duration TOLERANCE_MIN = Duration.ofSeconds(5);
-
-    private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
     private static final int THREADS = 16;
 
     private final BackupOptions options;
@@ -64,8 +59,7 @@ final class ContinuousBackup implements AutoCloseable {
     private final Semaphore wakeUp = new Semaphore(0);
     private final Flushes flushes;
     private final boolean encrypted;
-    private final Trouble storing = new Trouble("the backup can't be stored");
-    private final Trouble maintaining = new Trouble("the backup can't be checked or expired");
+    private final BackupProblems problems;
     private final ExecutorService threads = Tasks.pool("takhin-backup", THREADS);
     private final ExecutorService checks = Tasks.pool("takhin-backup-check", 1);
     private final Thread owner =
@@ -96,6 +90,7 @@ final class ContinuousBackup implements AutoCloseable {
         this.backend = offsets.backend();
         this.peers = offsets.peers();
         this.store = new MeteredStore(options.store());
+        this.problems = new BackupProblems(options.url(), options.interval(), store::unanswered);
         this.uploader = new Uploader(logs, store, options);
         this.cluster = new LeadingCluster(offsets, uploader, options.bytesPerSecond(), closing);
         this.flushes = new Flushes(backend, logs, wakeUp::release);
@@ -113,10 +108,10 @@ final class ContinuousBackup implements AutoCloseable {
                 long pauseNanos;
                 try {
                     pauseNanos = Math.min(TICK.toNanos(), cluster.leads() ? lead() : follow());
-                    storing.works();
+                    problems.storing.works();
                     backoff = TICK;
                 } catch (IOException | RuntimeException e) {
-                    storing.fails(e, store.failingSinceNanos());
+                    problems.storing.fails(e, store.failingSinceNanos());
                     boolean awaited = flushes.isWanted();
                     pauseNanos = (awaited ? FLUSH_BACKOFF : backoff).toNanos();
                     backoff = awaited
@@ -215,15 +210,15 @@ final class ContinuousBackup implements AutoCloseable {
     }
 
     private void maintainIfDue(BackupSession current) {
-        boolean backsOff = maintaining.failure().isPresent() && System.nanoTime() - maintenanceNanos < 0;
+        boolean backsOff = problems.maintaining.failure().isPresent() && System.nanoTime() - maintenanceNanos < 0;
         if (maintenance.isDone() && !backsOff && current.isMaintenanceDue()) {
             maintenanceNanos = System.nanoTime() + Math.min(options.interval().toNanos(), BACKOFF_MAX.toNanos());
             maintenance = checks.submit(() -> {
                 try {
                     current.maintain();
-                    maintaining.works();
+                    problems.maintaining.works();
                 } catch (IOException | RuntimeException e) {
-                    maintaining.fails(e, System.nanoTime());
+                    problems.maintaining.fails(e, System.nanoTime());
                 }
             });
         }
@@ -240,7 +235,7 @@ final class ContinuousBackup implements AutoCloseable {
             session = null;
             gaps = new GapLog();
         }
-        maintaining.works();
+        problems.maintaining.works();
         flushes.refuse();
         long nowNanos = System.nanoTime();
         if (nowNanos - probeNanos >= 0) {
@@ -292,7 +287,7 @@ final class ContinuousBackup implements AutoCloseable {
         }
         var newest = Optional.ofNullable(session).flatMap(BackupSession::newest);
         // The request fails immediately if the store has already been failing for longer than the caller would wait.
-        return flushes.flush(request, newest, gaps, failure(Duration.ofMillis(request.waitMs()), List.of(storing)));
+        return flushes.flush(request, newest, gaps, problems.storingFailure(Duration.ofMillis(request.waitMs())));
     }
 
     /** Returns the end offset of a partition in the newest restore point; 0 if it is unknown. */
@@ -335,43 +330,15 @@ final class ContinuousBackup implements AutoCloseable {
      * a clone of the cluster that writes to the same backup, or a backup that lags. Empty if there is none.
      */
     Optional<String> problem() {
-        return problem(tolerance());
-    }
-
-    private Duration tolerance() {
-        return Duration.ofNanos(
-                Math.clamp(3 * options.interval().toNanos(), TOLERANCE_MIN.toNanos(), TOLERANCE_MAX.toNanos()));
+        return problem(problems.tolerance());
     }
 
     private Optional<String> problem(Duration tolerance) {
         var current = Optional.ofNullable(session);
-        return failure(tolerance, List.of(storing, maintaining))
-                .or(() -> current.flatMap(known -> known.repairs().problem()))
-                .or(() -> current.filter(BackupSession::isSuspect)
-                        .map(_ -> "takhin backup verify has reported damage, which is being checked"))
-                .or(() -> current.flatMap(BackupSession::rival))
-                .or(() -> current.flatMap(_ -> lag()));
-    }
-
-    private Optional<String> failure(Duration tolerance, List<Trouble> tasks) {
-        var unanswered = store.unanswered();
-        return tasks.stream()
-                .flatMap(task -> task.failure().stream())
-                .filter(failure -> System.nanoTime() - failure.sinceNanos() >= tolerance.toNanos())
-                .map(Trouble.Failure::reason)
-                .findFirst()
-                .or(() -> Optional.of("the backup can't be stored: " + options.url() + " has not answered for "
-                                + unanswered.toSeconds() + " s")
-                        .filter(_ -> unanswered.compareTo(tolerance()) >= 0));
-    }
-
-    private Optional<String> lag() {
-        long ageMs = progress().ageMs();
-        long lagMs = Math.min(ageMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sessionNanos));
-        return lagMs > 2 * options.interval().toMillis() + TOLERANCE_MAX.toMillis()
-                ? Optional.of("the backup does not keep up: its newest restore point is "
-                        + TimeUnit.MILLISECONDS.toMinutes(ageMs) + " minutes old")
-                : Optional.empty();
+        return problems.failure(tolerance)
+                .or(() -> current.flatMap(BackupSession::problem))
+                .or(() -> current.flatMap(
+                        _ -> problems.lag(progress().ageMs(), Duration.ofNanos(System.nanoTime() - sessionNanos))));
     }
 
     /** Stops within a few seconds. */

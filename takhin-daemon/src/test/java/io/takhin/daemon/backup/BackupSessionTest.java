@@ -155,7 +155,7 @@ class BackupSessionTest {
         assertTrue(timelines.stream()
                 .anyMatch(line ->
                         line.id().equals(point.key().writer()) && line.points().size() == 2));
-        assertTrue(session.rival().orElseThrow().contains("a copy of this cluster"));
+        assertTrue(session.problem().orElseThrow().contains("a copy of this cluster"));
     }
 
     @Test

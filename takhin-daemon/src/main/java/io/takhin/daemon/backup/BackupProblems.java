@@ -1,0 +1,78 @@
+package io.takhin.daemon.backup;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Decides what the health report and the metrics say about the continuous backup on this node. It only compares
+ * timestamps, on the caller's thread, so it reports an unresponsive store while the backup's own threads are blocked.
+ * Thread-safe.
+ */
+final class BackupProblems {
+
+    /** The health report shows a failure once it has lasted three backup intervals, within this and the next bound. */
+    private static final Duration TOLERANCE_MIN = Duration.ofSeconds(5);
+
+    private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
+
+    /** The failures of storing restore points or, on another node than the metadata leader, of reaching the store. */
+    final Trouble storing = new Trouble("the backup can't be stored");
+
+    /** The failures of checks and expiry. */
+    final Trouble maintaining = new Trouble("the backup can't be checked or expired");
+
+    private final String url;
+    private final Duration interval;
+    private final Supplier<Duration> unanswered;
+
+    /** Takes a supplier of the time for which the oldest request to the store has made no progress. */
+    BackupProblems(String url, Duration interval, Supplier<Duration> unanswered) {
+        this.url = url;
+        this.interval = interval;
+        this.unanswered = unanswered;
+    }
+
+    /** How long a failure must last before the health report shows it. */
+    Duration tolerance() {
+        return Duration.ofNanos(Math.clamp(3 * interval.toNanos(), TOLERANCE_MIN.toNanos(), TOLERANCE_MAX.toNanos()));
+    }
+
+    /** Returns why no restore point has been stored for the given time, if the store fails or does not answer. */
+    Optional<String> storingFailure(Duration lasting) {
+        return failure(storing, lasting).or(this::unresponsive);
+    }
+
+    /** Like {@link #storingFailure}, but includes the failures of checks and expiry. */
+    Optional<String> failure(Duration lasting) {
+        return failure(storing, lasting).or(() -> failure(maintaining, lasting)).or(this::unresponsive);
+    }
+
+    private static Optional<String> failure(Trouble task, Duration lasting) {
+        return task.failure()
+                .filter(failure -> System.nanoTime() - failure.sinceNanos() >= lasting.toNanos())
+                .map(Trouble.Failure::reason);
+    }
+
+    private Optional<String> unresponsive() {
+        var waited = unanswered.get();
+        return waited.compareTo(tolerance()) < 0
+                ? Optional.empty()
+                : Optional.of(
+                        "the backup can't be stored: " + url + " has not answered for " + waited.toSeconds() + " s");
+    }
+
+    /**
+     * Returns a message if restore points are more than five minutes late.
+     *
+     * @param ageMs the age of the newest restore point; negative during the first copy, which may take any time
+     * @param sessionAge how long this node has been the writer. A cluster that was stopped is not late when it starts
+     */
+    Optional<String> lag(long ageMs, Duration sessionAge) {
+        return Math.min(ageMs, sessionAge.toMillis()) > 2 * interval.toMillis() + TOLERANCE_MAX.toMillis()
+                ? Optional.of("the backup does not keep up: its newest restore point is "
+                        + TimeUnit.MILLISECONDS.toMinutes(ageMs) + " minutes old")
+                : Optional.empty();
+    }
+}
