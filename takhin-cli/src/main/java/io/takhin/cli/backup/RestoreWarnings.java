@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says what a restore point lacks that the user may expect from the time that was asked for. */
+/** Warnings about records that were written before the requested time but are not in the selected restore point. */
 final class RestoreWarnings {
 
     private RestoreWarnings() {}
@@ -45,7 +45,13 @@ final class RestoreWarnings {
                 + Text.time(key.timeMs()) + ", but no complete restore point; --allow-incomplete restores them"));
         var names = topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
         point.gaps().stream()
-                .filter(gap -> gap.cause() == Gap.Cause.ROLLED_BACK && names.contains(gap.topic()))
+                .filter(gap -> switch (gap.cause()) {
+                    case ROLLED_BACK -> names.contains(gap.topic());
+                    // Nobody has announced the deletion, so a rollback may have removed the topic.
+                    case TOPIC_DELETED ->
+                        topics.size() == point.metadata().topics().size();
+                    case TRIMMED, UNKNOWN -> false;
+                })
                 .filter(gap ->
                         chosen.timeline().at(Optional.of(gap.sinceMs()), false).isPresent())
                 .forEach(gap -> warnings.add(BackupListCommand.text(gap)));

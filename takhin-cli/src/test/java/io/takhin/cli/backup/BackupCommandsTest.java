@@ -126,6 +126,9 @@ class BackupCommandsTest {
         assertTrue(cli.err().contains("gap: topic orders was deleted"), cli.err());
         assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:02:30Z"));
         assertTrue(cli.err().contains("are in no restore point"), cli.err());
+
+        assertEquals(ExitCode.OK, restore("--dry-run"));
+        assertTrue(cli.err().contains("topic orders was deleted or rolled back"), cli.err());
     }
 
     @Test
