@@ -7,6 +7,8 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeCluster;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupStatusTest {
 
@@ -35,6 +37,24 @@ class BackupStatusTest {
             """, cli.out());
         assertTrue(cli.err().contains("node 3 is missing: connection refused"), cli.err());
         assertTrue(cli.err().contains("the backup does not work on node 2"), cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "120000, OK, ''",
+        "120001, CONDITION_FALSE, is older than 120s",
+        "-1, CONDITION_FALSE, the first copy is not complete"
+    })
+    void succeedsOnlyWithARestorePointWithinTheMaximumAge(long ageMs, ExitCode expected, String message) {
+        // Given
+        var cli = new CliRun(FakeCluster.withRestorePointOfAge(ageMs));
+
+        // When
+        var code = cli.run("backup", "status", "--max-age", "2m");
+
+        // Then
+        assertEquals(expected, code, cli.err());
+        assertTrue(cli.err().contains(message), cli.err());
     }
 
     @Test

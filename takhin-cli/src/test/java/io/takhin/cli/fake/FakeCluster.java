@@ -24,6 +24,7 @@ import io.takhin.common.error.ErrorCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of three nodes, the third of which is down. Each address has its own client. */
 public final class FakeCluster implements Clients {
@@ -35,6 +36,8 @@ public final class FakeCluster implements Clients {
     public final FakeAdminClient second = new FakeAdminClient();
 
     private final Map<String, AdminClient> byAddress = new HashMap<>();
+    private final long backupAgeMs;
+    private final @Nullable String backupProblem;
 
     public FakeCluster() {
         this("10.0.0.3:7070");
@@ -42,6 +45,17 @@ public final class FakeCluster implements Clients {
 
     /** A cluster whose third node has this admin address; empty if the others do not know it. */
     public FakeCluster(String thirdAddress) {
+        this(thirdAddress, 42_000, "s3://backups/shop: access denied");
+    }
+
+    /** A cluster whose nodes report no problem with the backup; a negative age means that it has no restore point. */
+    public static FakeCluster withRestorePointOfAge(long ms) {
+        return new FakeCluster("10.0.0.3:7070", ms, null);
+    }
+
+    private FakeCluster(String thirdAddress, long backupAgeMs, @Nullable String backupProblem) {
+        this.backupAgeMs = backupAgeMs;
+        this.backupProblem = backupProblem;
         var third = new FakeAdminClient();
         byAddress.put("127.0.0.1:7070", first);
         byAddress.put("10.0.0.2:7070", second);
@@ -116,7 +130,7 @@ public final class FakeCluster implements Clients {
     }
 
     /** The metrics of a node after some rounds of two seconds. */
-    public static NodeMetrics metrics(String id, long uptimeMs, int rounds, boolean leads) {
+    public NodeMetrics metrics(String id, long uptimeMs, int rounds, boolean leads) {
         var commit = new Latency(
                 100L * rounds,
                 150_000L * rounds,
@@ -196,13 +210,13 @@ public final class FakeCluster implements Clients {
                         1_500_000,
                         900,
                         2,
-                        id.equals("2") ? "s3://backups/shop: access denied" : null,
+                        id.equals("2") ? backupProblem : null,
                         new BackupProgress(
                                 1,
                                 "00000007-00c0ffee",
                                 "0a1b2c3d",
-                                CliRun.NOW_MS - 42_000,
-                                42_000,
+                                CliRun.NOW_MS - backupAgeMs,
+                                backupAgeMs,
                                 3_000_000,
                                 CliRun.NOW_MS - 300_000,
                                 0,

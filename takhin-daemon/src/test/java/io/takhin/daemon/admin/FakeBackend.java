@@ -15,6 +15,7 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityMachine;
 import io.takhin.daemon.core.security.SecurityState;
@@ -46,6 +47,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A backend in memory that can simulate failures. */
 public final class FakeBackend implements Backend {
@@ -79,6 +81,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether this node hasn't applied all acknowledged records yet; an offset query applies them. */
     volatile boolean behind;
+
+    /** Why reads and empty entries are refused; null if they succeed. */
+    public volatile @Nullable String storageFailure;
 
     private final Map<PartitionId, FakeLog> logs = new ConcurrentHashMap<>();
     private final Map<PartitionId, List<Runnable>> signals = new ConcurrentHashMap<>();
@@ -174,7 +179,15 @@ public final class FakeBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<ReadResult>> read(PartitionId partition, ReadRequest request) {
-        return done(log(partition, log -> log.read(request)));
+        var failure = storageFailure;
+        return done(
+                failure == null ? log(partition, log -> log.read(request)) : Outcome.reject(Reason.NOT_READY, failure));
+    }
+
+    @Override
+    public Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
+        var failure = storageFailure;
+        return failure == null ? Map.of() : Map.of("data-0", done(Outcome.reject(Reason.NOT_READY, failure)));
     }
 
     @Override

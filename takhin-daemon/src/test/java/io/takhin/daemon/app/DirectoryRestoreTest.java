@@ -240,6 +240,23 @@ class DirectoryRestoreTest {
     }
 
     @Test
+    void aRehearsalNoticesOtherMetadataAndMissingOffsets() throws IOException {
+        // Given
+        DirectoryRestore.restore(
+                directory, NODE, whole(7, 2, Records.batch("a", "b")).get(), _ -> {});
+        var others = Map.of(
+                "the authorization differs", whole(Authorization.ENFORCE, 7, 2, Records.batch("a", "b")),
+                "orders-0 ends at 2, before 3", whole(7, 3, Records.batch("a", "b", "c")));
+
+        // Then
+        others.forEach((difference, other) -> {
+            var rehearsal = new RestoreRehearsal(other.get().point());
+            var refused = assertThrows(TakhinException.class, () -> rehearsal.compare(directory));
+            assertTrue(refused.getMessage().endsWith(difference), refused.getMessage());
+        });
+    }
+
+    @Test
     void namesATopicWhoseNewestRecordHasPassedItsRetention() throws IOException {
         // Given
         var input = stored(Records.batchAt(1000, "a")).get();

@@ -102,7 +102,7 @@ class DeposedLeaderIT {
         }
     }
 
-    /** Sends a node all requests at once. */
+    /** Sends the requests to a node concurrently. */
     private static CompletableFuture<Told> ask(ServeCluster cluster, int node) {
         var config = CompletableFuture.supplyAsync(() -> config(cluster, node), REQUESTS);
         var topics = CompletableFuture.supplyAsync(() -> topics(cluster, node), REQUESTS);
