@@ -107,7 +107,7 @@ public final class BackupSource implements AutoCloseable {
         if (named.isPresent() && !found.contains(named.get())) {
             throw TakhinException.of(
                     ErrorCode.NOT_FOUND,
-                    "there is no backup of cluster " + named.get() + ", but of " + String.join(", ", found));
+                    "no backup of cluster " + named.get() + " exists; available: " + String.join(", ", found));
         }
         return named.map(List::of).orElse(found);
     }

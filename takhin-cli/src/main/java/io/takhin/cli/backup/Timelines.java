@@ -28,7 +28,8 @@ final class Timelines {
                 .toList();
         if (candidates.isEmpty()) {
             throw TakhinException.of(
-                    ErrorCode.NOT_FOUND, "there is no timeline " + named.orElseThrow() + ", but " + text(all));
+                    ErrorCode.NOT_FOUND,
+                    "timeline " + named.orElseThrow() + " does not exist; the backup has " + text(all));
         }
         var current = candidates.stream()
                 .filter(timeline -> timeline.at(toMs, true).isPresent())

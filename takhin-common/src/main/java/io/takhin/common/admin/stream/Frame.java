@@ -58,12 +58,6 @@ public sealed interface Frame {
     /** Memory that is allocated for a frame before its data has arrived, at most, in bytes. */
     int FIRST_BYTES = 16 << 10;
 
-    /** Size of the header of a message. */
-    int MESSAGE_HEADER_BYTES = 5;
-
-    /** Size of the header of a frame of batches. */
-    int BATCHES_HEADER_BYTES = 17;
-
     /** Writes a frame; does not flush. */
     static void write(DataOutputStream out, Frame frame) throws IOException {
         switch (frame) {

@@ -94,11 +94,11 @@ public final class TransactionCheck implements ProbeCheck.Action {
                 .toList();
         if (!overdue.isEmpty()) {
             var first = overdue.getFirst();
-            var partition = first.partitions().getFirst();
+            var partition = first.partitions().stream().findFirst().map(each -> each.topic() + "-" + each.partition());
             throw ProbeException.suspected((overdue.size() == 1 ? "" : overdue.size() + " transactions, first: ")
                     + "transaction \"" + first.id() + "\" is " + first.state() + " beyond its timeout of "
                     + first.timeoutMs() + " ms, since " + Instant.ofEpochMilli(first.startedAtMs())
-                    + ", and blocks read-committed consumers of " + partition.topic() + "-" + partition.partition()
+                    + ", and blocks read-committed consumers of " + partition.orElse("its partitions")
                     + "; it ends when all its partitions accept writes");
         }
     }
