@@ -7,6 +7,7 @@ import io.takhin.common.backup.DamagedObjectException;
 import io.takhin.common.backup.Gap;
 import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.model.TopicNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,7 @@ final class RestoreWarnings {
                 .toList();
         long records = (all ? next.metadata().topics() : topics)
                 .stream()
-                        .filter(topic -> !topic.name().equals("__transaction_state"))
+                        .filter(topic -> !topic.name().equals(TopicNames.TRANSACTION_STATE))
                         .flatMap(RestorePoint::partitionsOf)
                         .mapToLong(id -> Math.max(
                                 0,

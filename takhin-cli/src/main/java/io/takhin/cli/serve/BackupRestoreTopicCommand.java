@@ -25,6 +25,7 @@ import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
+import io.takhin.common.model.TopicNames;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.kafka.txn.CommittedBatches;
 import java.io.IOException;
@@ -38,7 +39,6 @@ import java.util.stream.Stream;
 /** {@code backup restore-topic}: copies a topic from a backup to a running cluster. */
 public record BackupRestoreTopicCommand(Clients clients) implements Command {
 
-    private static final String TRANSACTION_STATE = "__transaction_state";
     private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
 
     /** Retention could delete old records at once. */
@@ -129,7 +129,7 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             create(invocation, client, saved, name, Map.of(), true);
 
             var read = new Verified(saved);
-            var topics = Stream.concat(point.metadata().topic(TRANSACTION_STATE).stream(), Stream.of(saved))
+            var topics = Stream.concat(point.metadata().topic(TopicNames.TRANSACTION_STATE).stream(), Stream.of(saved))
                     .toList();
             List<String> missing;
             try (var input = source.input(chosen, point, topics)) {

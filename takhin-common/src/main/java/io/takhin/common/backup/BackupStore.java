@@ -2,6 +2,7 @@ package io.takhin.common.backup;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.Checksums;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -57,7 +57,7 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
             PartitionId partition, String writer, long sequence, long base, long end, int level, ByteBuffer batches)
             throws IOException {
         int bytes = batches.remaining();
-        var object = new ObjectRef(writer, sequence, base, end, checksum(batches), bytes, false, level, bytes);
+        var object = new ObjectRef(writer, sequence, base, end, Checksums.crc32c(batches), bytes, false, level, bytes);
         put(key(partition, object), batches, secret);
         return object;
     }
@@ -71,7 +71,7 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
                 sequence,
                 objects.getFirst().base(),
                 objects.getLast().end(),
-                checksum(content),
+                Checksums.crc32c(content),
                 content.remaining(),
                 true,
                 objects.getFirst().level() + 1,
@@ -84,7 +84,7 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
     public ByteBuffer read(PartitionId partition, ObjectRef object) throws IOException {
         var key = key(partition, object);
         var content = get(key, secret);
-        if (content.remaining() != object.bytes() || checksum(content) != object.checksum()) {
+        if (content.remaining() != object.bytes() || Checksums.crc32c(content) != object.checksum()) {
             throw new DamagedObjectException(key, "the object is not the one that the manifest names");
         }
         return content;
@@ -221,11 +221,5 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
         } catch (IOException e) {
             throw new DamagedObjectException(key, "invalid gzip data: " + e.getMessage());
         }
-    }
-
-    private static int checksum(ByteBuffer content) {
-        var crc = new CRC32C();
-        crc.update(content.duplicate());
-        return (int) crc.getValue();
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.common.backup;
 
+import io.takhin.common.file.Checksums;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +8,6 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 
@@ -94,9 +94,6 @@ final class Envelope {
     }
 
     private static int checksum(String key, ByteBuffer content) {
-        var crc = new CRC32C();
-        crc.update(key.getBytes(StandardCharsets.US_ASCII));
-        crc.update(content.duplicate());
-        return (int) crc.getValue();
+        return Checksums.crc32c(StandardCharsets.US_ASCII.encode(key), content);
     }
 }

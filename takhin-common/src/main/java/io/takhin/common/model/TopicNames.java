@@ -11,9 +11,14 @@ public final class TopicNames {
     @Limit(of = "Length of a topic name", value = "refused with INVALID_TOPIC_EXCEPTION")
     public static final int LENGTH_MAX = 249;
 
+    /** The topic of the group coordinator. */
+    public static final String CONSUMER_OFFSETS = "__consumer_offsets";
+
+    /** The topic of the transaction coordinator. */
+    public static final String TRANSACTION_STATE = "__transaction_state";
+
     /** The topics that only Kafka's coordinators write to. */
-    private static final Set<String> INTERNAL =
-            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+    private static final Set<String> INTERNAL = Set.of(CONSUMER_OFFSETS, TRANSACTION_STATE, "__share_group_state");
 
     private TopicNames() {}
 

@@ -1,6 +1,7 @@
 package io.takhin.common.record;
 
 import io.takhin.common.config.Limit;
+import io.takhin.common.file.Checksums;
 import java.nio.ByteBuffer;
 
 /**
@@ -96,5 +97,11 @@ public final class BatchFormat {
     /** The size of the batch at a position according to its length field, header included; not validated. */
     public static long sizeAt(ByteBuffer batches, int position) {
         return (long) batches.getInt(position + LENGTH) + PREFIX;
+    }
+
+    /** Whether the whole batch at an index of the buffer has the checksum that its header states. */
+    public static boolean hasValidCrcAt(ByteBuffer batches, int at) {
+        return Checksums.crc32c(batches.slice(at + ATTRIBUTES, (int) sizeAt(batches, at) - ATTRIBUTES))
+                == batches.getInt(at + CRC);
     }
 }

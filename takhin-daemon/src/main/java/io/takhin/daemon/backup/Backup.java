@@ -9,6 +9,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.BlockingCall;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
@@ -106,7 +107,7 @@ public final class Backup implements AutoCloseable {
 
     private CompletableFuture<? extends Record> answer(BackupRequest request) {
         if (request instanceof BackupRequest.ReadOffsets read) {
-            return BackupPeers.async(WAITING, () -> logs.offsets(read));
+            return BlockingCall.async(WAITING, () -> logs.offsets(read));
         }
         if (request instanceof BackupRequest.Pause(var topic, var ms)) {
             return guarded.pauseClientAppends(topic, Math.min(ms, 2 * FLUSH_TIMEOUT.toMillis()))
@@ -121,8 +122,8 @@ public final class Backup implements AutoCloseable {
         }
         return switch (request) {
             case BackupRequest.Store store -> running.store(store);
-            case BackupRequest.ReadProgress read -> BackupPeers.async(WAITING, () -> running.report(read));
-            case BackupRequest.Flush flush -> BackupPeers.async(WAITING, () -> running.flush(flush));
+            case BackupRequest.ReadProgress read -> BlockingCall.async(WAITING, () -> running.report(read));
+            case BackupRequest.Flush flush -> BlockingCall.async(WAITING, () -> running.flush(flush));
             case BackupRequest.ReadOffsets _, BackupRequest.Pause _ ->
                 throw new IllegalStateException("answered above");
         };
@@ -130,7 +131,7 @@ public final class Backup implements AutoCloseable {
 
     /** Makes a consistent cut. It is rejected if the metadata can't be read, for example without a metadata leader. */
     public CompletableFuture<Outcome<Cut>> cut() {
-        return BackupPeers.async(WAITING, () -> {
+        return BlockingCall.async(WAITING, () -> {
             try {
                 return Outcome.done(ConsistentCut.of(offsets));
             } catch (IOException e) {
@@ -153,7 +154,7 @@ public final class Backup implements AutoCloseable {
         while (true) {
             try {
                 var rest = request.within(TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
-                var reply = peers.call(peers.coordinator(), rest, BackupRequest.Flushed.class);
+                var reply = peers.call(peers.metadataLeader(), rest, BackupRequest.Flushed.class);
                 problem = BackupPeers.await(reply, deadline + RETRY.toNanos()).problem();
                 break;
             } catch (IOException e) {

@@ -9,9 +9,7 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,12 +21,6 @@ record BackupPeers(Backend backend, Handler handler) {
     @FunctionalInterface
     interface Handler {
         CompletableFuture<? extends Record> answer(BackupRequest request);
-    }
-
-    /** Computes a reply; may block. */
-    @FunctionalInterface
-    interface Answer<R> {
-        R get() throws IOException;
     }
 
     /** Answers the requests of other nodes from now on. */
@@ -51,7 +43,7 @@ record BackupPeers(Backend backend, Handler handler) {
     }
 
     /** The node that leads the metadata, and with it writes the manifests. */
-    int coordinator() throws IOException {
+    int metadataLeader() throws IOException {
         return backend.cluster().controllerId().orElseThrow(() -> new IOException("the metadata has no leader"));
     }
 
@@ -59,19 +51,6 @@ record BackupPeers(Backend backend, Handler handler) {
         var bytes = new byte[json.remaining()];
         json.get(bytes);
         return RecordJson.read(bytes, type, RecordJson.Unknown.IGNORE);
-    }
-
-    /** Computes a reply on another thread. */
-    static <R> CompletableFuture<R> async(Executor threads, Answer<R> answer) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return answer.get();
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                threads);
     }
 
     /** Waits for a reply until a deadline, by {@link System#nanoTime}. */

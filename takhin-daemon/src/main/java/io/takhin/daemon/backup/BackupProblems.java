@@ -18,10 +18,10 @@ final class BackupProblems {
     private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
 
     /** The failures of storing restore points or, on another node than the metadata leader, of reaching the store. */
-    final Trouble storing = new Trouble("the backup can't be stored");
+    final FailureTracker storing = new FailureTracker("the backup can't be stored");
 
     /** The failures of checks and expiry. */
-    final Trouble maintaining = new Trouble("the backup can't be checked or expired");
+    final FailureTracker maintaining = new FailureTracker("the backup can't be checked or expired");
 
     private final String url;
     private final Duration interval;
@@ -49,10 +49,10 @@ final class BackupProblems {
         return failure(storing, lasting).or(() -> failure(maintaining, lasting)).or(this::unresponsive);
     }
 
-    private static Optional<String> failure(Trouble task, Duration lasting) {
+    private static Optional<String> failure(FailureTracker task, Duration lasting) {
         return task.failure()
                 .filter(failure -> System.nanoTime() - failure.sinceNanos() >= lasting.toNanos())
-                .map(Trouble.Failure::reason);
+                .map(FailureTracker.Failure::reason);
     }
 
     private Optional<String> unresponsive() {

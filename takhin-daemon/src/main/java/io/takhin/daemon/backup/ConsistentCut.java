@@ -3,6 +3,7 @@ package io.takhin.daemon.backup;
 import io.takhin.common.backup.write.Cut;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.io.IOException;
@@ -47,8 +48,8 @@ final class ConsistentCut {
 
         static Part of(TopicState topic) {
             return switch (topic.name()) {
-                case "__transaction_state" -> TRANSACTIONS;
-                case "__consumer_offsets" -> GROUP_OFFSETS;
+                case TopicNames.TRANSACTION_STATE -> TRANSACTIONS;
+                case TopicNames.CONSUMER_OFFSETS -> GROUP_OFFSETS;
                 default -> RECORDS;
             };
         }

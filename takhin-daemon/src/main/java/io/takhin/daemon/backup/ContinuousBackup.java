@@ -239,7 +239,7 @@ final class ContinuousBackup implements AutoCloseable {
         flushes.refuse();
         long nowNanos = System.nanoTime();
         if (nowNanos - probeNanos >= 0) {
-            int leader = peers.coordinator();
+            int leader = peers.metadataLeader();
             BackupRequest.Progress reply;
             try {
                 var request = new BackupRequest.ReadProgress(options.keepsRecords());

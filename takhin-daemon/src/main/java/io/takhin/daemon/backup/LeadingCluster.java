@@ -7,6 +7,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.net.BandwidthLimit;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.BlockingCall;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
 import java.io.IOException;
@@ -136,7 +137,7 @@ final class LeadingCluster implements BackupSession.Cluster {
     }
 
     /** The size of an upload is only known afterwards, so it delays the next one. */
-    private Upload.Result limited(Node node, BackupPeers.Answer<Upload.Result> upload) throws IOException {
+    private Upload.Result limited(Node node, BlockingCall<Upload.Result> upload) throws IOException {
         node.uploads.acquireUninterruptibly();
         try {
             node.limit.await(0);

@@ -2,6 +2,7 @@ package io.takhin.daemon.backup;
 
 import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.StoredObject;
+import io.takhin.daemon.port.BlockingCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -44,7 +45,7 @@ final class MeteredStore implements ObjectStore {
         this.store = store;
     }
 
-    private <T> T metered(long size, BackupPeers.Answer<T> request) throws IOException {
+    private <T> T metered(long size, BlockingCall<T> request) throws IOException {
         progress();
         boolean answered = false;
         try {

@@ -6,6 +6,7 @@ import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.Tasks;
 import io.takhin.common.backup.write.Upload;
 import io.takhin.common.store.ObjectStore;
+import io.takhin.daemon.port.BlockingCall;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -48,7 +49,7 @@ final class Uploader implements AutoCloseable {
         if (!accepted.tryAcquire()) {
             return CompletableFuture.failedFuture(new IOException("too many uploads are pending"));
         }
-        return BackupPeers.async(threads, () -> {
+        return BlockingCall.async(threads, () -> {
                     var copy = open(request.copy());
                     if (!request.upload().writer().equals(checkedWriter)) {
                         check(request.copy(), request.upload().writer());

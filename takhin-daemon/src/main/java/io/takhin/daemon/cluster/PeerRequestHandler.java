@@ -13,12 +13,13 @@ import io.takhin.daemon.cluster.membership.JoinListener;
 import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
+import io.takhin.daemon.cluster.propose.ForwardedEntries;
 import io.takhin.daemon.cluster.propose.ProposalReply;
-import io.takhin.daemon.cluster.propose.Uploads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.port.BlockingCall;
 import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerMessage;
 import io.takhin.raft.peer.PeerMessageHandler;
@@ -29,7 +30,6 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +88,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
             // Initial voters request admission from each other before their Raft groups run.
             var checked = admit.from(from);
             return known || message.group().equals(JoinListener.GROUP)
-                    ? later(() -> RecordJson.toBytes(incarnations.admit(checked).in(clusterId)))
+                    ? BlockingCall.async(
+                            background,
+                            () -> RecordJson.toBytes(incarnations.admit(checked).in(clusterId)))
                     : CompletableFuture.completedFuture(RecordJson.toBytes(
                             PeerAdmission.refused("the cluster was recovered without node " + checked.nodeId())));
         }
@@ -128,27 +130,11 @@ final class PeerRequestHandler implements PeerMessageHandler {
         // A status request never waits for other work, because a node that does not reply counts as unreachable.
         return query instanceof ReplicaQuery.Hello
                 ? CompletableFuture.completedFuture(RecordJson.toBytes(connected.member.status()))
-                : later(() -> answer(connected, group, query, json));
-    }
-
-    private interface Answer {
-        byte[] get() throws IOException;
-    }
-
-    private CompletableFuture<byte[]> later(Answer answer) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return answer.get();
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                background);
+                : BlockingCall.async(background, () -> answer(connected, group, query, json));
     }
 
     private CompletableFuture<Outcome<byte[]>> propose(Parts connected, RaftGroupMember<?> group, ByteBuffer entry) {
-        if (Uploads.isPart(entry)) {
+        if (ForwardedEntries.isPart(entry)) {
             return group.uploads().add(entry, whole -> propose(connected, group, whole));
         }
         var full = AppendEntry.is(entry) && !group.id().equals(ids.metadata())

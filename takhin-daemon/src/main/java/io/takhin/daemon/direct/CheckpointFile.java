@@ -1,5 +1,6 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A metadata checkpoint on disk, as the events that produce the image.
@@ -109,9 +109,9 @@ record CheckpointFile(Path path, long index) {
     }
 
     private static String checksum(long index, byte[] content, int from) {
-        var crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, index));
-        crc.update(content, from, content.length - from);
-        return HexFormat.of().toHexDigits((int) crc.getValue());
+        return HexFormat.of()
+                .toHexDigits(Checksums.crc32c(
+                        ByteBuffer.allocate(Long.BYTES).putLong(0, index),
+                        ByteBuffer.wrap(content, from, content.length - from)));
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.zip.CRC32C;
 
 /**
  * The commands of one group commit in a command segment. Each frame is synced before the next one is written. So a
@@ -86,9 +86,6 @@ record CommandFrame(long index, List<MetadataCommand> commands) {
     }
 
     private static int checksum(ByteBuffer frame) {
-        var crc = new CRC32C();
-        crc.update(frame.slice(0, CRC_AT));
-        crc.update(frame.slice(INDEX_AT, frame.limit() - INDEX_AT));
-        return (int) crc.getValue();
+        return Checksums.crc32c(frame.slice(0, CRC_AT), frame.slice(INDEX_AT, frame.limit() - INDEX_AT));
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +76,7 @@ public record ProducerSnapshot(Path file) {
         DurableFiles.replace(
                 file,
                 ByteBuffer.allocate(Integer.BYTES + json.length)
-                        .putInt(checksum(json))
+                        .putInt(Checksums.crc32c(json))
                         .put(json)
                         .array());
     }
@@ -85,12 +85,6 @@ public record ProducerSnapshot(Path file) {
         return image.partitions()
                 .filter(id -> image.partition(id).endOffset() > 0)
                 .toList();
-    }
-
-    private static int checksum(byte[] json) {
-        var crc = new CRC32C();
-        crc.update(json);
-        return (int) crc.getValue();
     }
 
     /**
@@ -138,7 +132,7 @@ public record ProducerSnapshot(Path file) {
             int expected = bytes.getInt();
             var json = new byte[bytes.remaining()];
             bytes.get(json);
-            if (checksum(json) != expected) {
+            if (Checksums.crc32c(json) != expected) {
                 throw new IOException("invalid checksum");
             }
             var content = RecordJson.read(json, Content.class, RecordJson.Unknown.IGNORE);

@@ -1,5 +1,6 @@
 package io.takhin.daemon.metadata;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * Confirms that the map was closed cleanly, and describes its contents. Written last when the store is closed and
@@ -85,8 +85,6 @@ record CleanMark(
     }
 
     private static String checksum(byte[] bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes);
-        return HexFormat.of().toHexDigits((int) crc.getValue());
+        return HexFormat.of().toHexDigits(Checksums.crc32c(bytes));
     }
 }

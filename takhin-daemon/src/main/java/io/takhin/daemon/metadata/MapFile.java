@@ -1,5 +1,6 @@
 package io.takhin.daemon.metadata;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.zip.CRC32C;
 import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 
@@ -143,8 +143,6 @@ final class MapFile {
     }
 
     private static long checksum(byte[] part) {
-        var crc = new CRC32C();
-        crc.update(part);
-        return crc.getValue();
+        return Integer.toUnsignedLong(Checksums.crc32c(part));
     }
 }

@@ -6,7 +6,6 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,10 +80,7 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
         for (int at = batches.position(); at < batches.limit(); at += (int) BatchFormat.sizeAt(batches, at)) {
             long base = batches.getLong(at);
             tail = originalChecksum(batches, at);
-            var crc = new CRC32C();
-            crc.update(batches.slice(
-                    at + BatchFormat.ATTRIBUTES, (int) BatchFormat.sizeAt(batches, at) - BatchFormat.ATTRIBUTES));
-            if ((int) crc.getValue() != batches.getInt(at + BatchFormat.CRC)) {
+            if (!BatchFormat.hasValidCrcAt(batches, at)) {
                 return Result.unreadable("checksum mismatch at offset " + base);
             }
             holes |= base > end || batches.getInt(at + BatchFormat.COUNT) < BatchFormat.endOffsetAt(batches, at) - base;

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.apply;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
@@ -13,7 +14,6 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * Copies the records that this node's log of one partition lacks from another replica, up to the end offset that a
@@ -151,7 +151,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         var chunk = ByteBuffer.wrap(
                 query(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES)));
         int crc = chunk.getInt();
-        if (crc != crcOf(chunk)) {
+        if (crc != Checksums.crc32c(chunk)) {
             throw new IOException(
                     "the copy of partition " + partition + " from offset " + from + " failed its checksum");
         }
@@ -175,12 +175,6 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
         } catch (IOException e) {
             throw new UnreachableException(e);
         }
-    }
-
-    private static int crcOf(ByteBuffer bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
     }
 
     /** Serves the requests of a {@link CatchUp} on the node that is copied from. */
@@ -227,7 +221,7 @@ record CatchUp(RaftGroupMachine.Source leader, PartitionId partition) {
 
         private static byte[] framed(ByteBuffer records) {
             return ByteBuffer.allocate(CRC_BYTES + records.remaining())
-                    .putInt(crcOf(records))
+                    .putInt(Checksums.crc32c(records))
                     .put(records)
                     .array();
         }

@@ -2,9 +2,9 @@ package io.takhin.daemon.cluster.group;
 
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.daemon.cluster.apply.LargeBatch;
+import io.takhin.daemon.cluster.propose.ForwardedEntries;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Submitter;
-import io.takhin.daemon.cluster.propose.Uploads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -103,8 +103,9 @@ public final class RaftGroupClient {
         return group.leaderMember()
                 .filter(leader -> leader.id() != group.nodeId())
                 .<Submitter>map(leader -> bytes -> peers.propose(group.id(), leader, bytes))
-                .map(leader ->
-                        size > LargeBatch.MESSAGE_BYTES_MAX ? Uploads.send(entry, leader) : joined(entry, size, leader))
+                .map(leader -> size > LargeBatch.MESSAGE_BYTES_MAX
+                        ? ForwardedEntries.send(entry, leader)
+                        : joined(entry, size, leader))
                 .orElseGet(() -> CompletableFuture.completedFuture(noLeader()));
     }
 

@@ -1,9 +1,9 @@
 package io.takhin.daemon.cluster.group;
 
 import io.takhin.daemon.cluster.apply.ClusterMachine;
+import io.takhin.daemon.cluster.propose.ForwardedEntries;
 import io.takhin.daemon.cluster.propose.LargeEntries;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.cluster.propose.Uploads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.Membership;
@@ -30,7 +30,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
     private final RaftGroupReplica<M> replica;
     private final RaftGroupClient client;
     private final LargeEntries largeEntries = new LargeEntries(this::submit);
-    private final Uploads uploads = new Uploads();
+    private final ForwardedEntries uploads = new ForwardedEntries();
 
     RaftGroupMember(RaftGroupReplica<M> replica, RaftNode node, Peers peers) {
         super(node, replica.states(), peers.client());
@@ -79,7 +79,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends RaftReplica imple
     }
 
     /** Collects large entries that other nodes forward. */
-    public final Uploads uploads() {
+    public final ForwardedEntries uploads() {
         return uploads;
     }
 

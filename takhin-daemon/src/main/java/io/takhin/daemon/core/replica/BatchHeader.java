@@ -4,7 +4,6 @@ import io.takhin.common.record.BatchFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * The fields of a record batch's header that replicas need, see {@link BatchFormat}.
@@ -80,9 +79,7 @@ public record BatchHeader(
         if (batches.get(position + BatchFormat.MAGIC) != BatchFormat.MAGIC_VALUE || lastOffsetDelta < 0) {
             return false;
         }
-        var crc = new CRC32C();
-        crc.update(batches.slice(position + BatchFormat.ATTRIBUTES, sizeBytes - BatchFormat.ATTRIBUTES));
-        return (int) crc.getValue() == batches.getInt(position + BatchFormat.CRC);
+        return BatchFormat.hasValidCrcAt(batches, position);
     }
 
     /** Whether it has an idempotent producer. */

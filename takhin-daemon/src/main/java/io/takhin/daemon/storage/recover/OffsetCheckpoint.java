@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.recover;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * A file with one offset for each partition. Like Kafka's checkpoint files, but keyed by topic id, so that a new topic
@@ -66,8 +66,6 @@ public record OffsetCheckpoint(Path file) {
     }
 
     private static String crcLine(String text) {
-        var crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return CRC + "%08x\n".formatted(crc.getValue());
+        return CRC + "%08x\n".formatted(Checksums.crc32c(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 }

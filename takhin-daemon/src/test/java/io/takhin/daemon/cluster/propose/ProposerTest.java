@@ -232,8 +232,8 @@ class ProposerTest {
         var bytes = new byte[5 << 20];
         new Random(1).nextBytes(bytes);
         var entry = List.of(ByteBuffer.wrap(bytes, 0, 7), ByteBuffer.wrap(bytes, 7, bytes.length - 7));
-        var uploads = new Uploads();
-        var first = Uploads.send(entry, submitter);
+        var uploads = new ForwardedEntries();
+        var first = ForwardedEntries.send(entry, submitter);
         var part = submitter.next();
         var received = new CompletableFuture<ByteBuffer>();
         Submitter leader = whole -> {
@@ -243,7 +243,8 @@ class ProposerTest {
         var accepted = uploads.add(part.entry, leader).get();
 
         // When
-        var second = Uploads.send(entry, next -> uploads.add(next, leader)).get();
+        var second =
+                ForwardedEntries.send(entry, next -> uploads.add(next, leader)).get();
         part.answer.complete(accepted);
         for (int n = 1; n < 3; n++) {
             part = submitter.next();

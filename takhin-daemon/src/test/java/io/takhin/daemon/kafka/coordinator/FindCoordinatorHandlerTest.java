@@ -5,23 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.kafka.TestContexts;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.network.ClientInformation;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
-import org.apache.kafka.common.requests.RequestContext;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 
 class FindCoordinatorHandlerTest {
@@ -42,15 +36,7 @@ class FindCoordinatorHandlerTest {
         var topic = new CoordinatorTopic(backend, new KafkaTopicConfigRules(Map.of()), "state", 2, Map.of());
         var request =
                 new FindCoordinatorRequest.Builder(new FindCoordinatorRequestData().setKey("readers")).build((short) 3);
-        var context = new RequestContext(
-                new RequestHeader(request.apiKey(), request.version(), "client", 1),
-                "connection",
-                InetAddress.getLoopbackAddress(),
-                KafkaPrincipal.ANONYMOUS,
-                new ListenerName("default"),
-                SecurityProtocol.PLAINTEXT,
-                ClientInformation.EMPTY,
-                false);
+        var context = TestContexts.of(request.apiKey(), request.version());
 
         // When
         var reply = (Reply.Answer) new FindCoordinatorHandler(backend, topic, topic)

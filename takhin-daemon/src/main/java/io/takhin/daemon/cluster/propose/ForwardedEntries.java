@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader collects one entry at a time for each Raft group, outside the heap, and then treats it like any other
  * proposal. Others are refused as NOT_READY meanwhile, so that their senders try again. Thread-safe.
  */
-public final class Uploads {
+public final class ForwardedEntries {
     private static final byte KIND = 0x7E;
     private static final int HEADER_BYTES = 1 + 8 + 4 + 4;
 
@@ -34,7 +34,7 @@ public final class Uploads {
     private long activeNanos;
 
     /** Creates the receiver of a Raft group. */
-    public Uploads() {}
+    public ForwardedEntries() {}
 
     /** Whether a proposal is a part of an upload. */
     public static boolean isPart(ByteBuffer proposal) {

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Remembers since when a repeated task fails, and logs when that begins and ends. Thread-safe. */
-final class Trouble {
+final class FailureTracker {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Trouble.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FailureTracker.class);
 
     private final String what;
     private volatile @Nullable Failure failure;
@@ -24,7 +24,7 @@ final class Trouble {
     record Failure(long sinceNanos, String reason) {}
 
     /** Takes what to say about a failure, such as "the backup can't be stored". */
-    Trouble(String what) {
+    FailureTracker(String what) {
         this.what = what;
     }
 
