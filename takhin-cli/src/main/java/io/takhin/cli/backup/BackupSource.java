@@ -211,6 +211,24 @@ public final class BackupSource implements AutoCloseable {
         return new BackupInput(chosen.reader, point, topics, lenient);
     }
 
+    /**
+     * Checks a restore point that was chosen as the last one with some content.
+     *
+     * @throws TakhinException with BAD_DATA if a later one is lost or damaged, unless an incomplete restore is allowed
+     */
+    public void requireLast(Chosen chosen, RestorePoint point, String content) throws IOException {
+        var loss =
+                invocation.get(ALLOW_INCOMPLETE) ? Optional.<String>empty() : RestoreWarnings.lossAfter(chosen, point);
+        if (loss.isPresent()) {
+            var time = Text.time(point.key().timeMs());
+            throw TakhinException.of(
+                            ErrorCode.BAD_DATA,
+                            "the last readable restore point with " + content + " is that of " + time + ", but "
+                                    + loss.get())
+                    .withHint("restore that earlier state with --to " + time);
+        }
+    }
+
     /** Says what a restore has left out, and returns that. */
     public List<String> leftOut(BackupInput input) {
         var names = input.point().metadata().names();

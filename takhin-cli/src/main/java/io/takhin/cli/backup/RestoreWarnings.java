@@ -42,6 +42,13 @@ final class RestoreWarnings {
                         + ShortNumbers.span(toMs - point.key().timeMs()) + " from then until " + Text.time(toMs));
             }
         }
+        chosen.timeline().points().stream()
+                .takeWhile(key -> !key.equals(point.key()))
+                .filter(key -> key.timeMs() > toMs)
+                .findFirst()
+                .ifPresent(key ->
+                        warnings.add("the cluster's clock was set back: this restore point was made after that of "
+                                + Text.time(key.timeMs()) + ", so it may have records from after " + Text.time(toMs)));
         unfinished.ifPresent(key -> warnings.add("after " + time + " the cluster stored more records, until "
                 + Text.time(key.timeMs()) + ", but no complete restore point; --allow-incomplete restores them"));
         var names = topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
@@ -59,6 +66,26 @@ final class RestoreWarnings {
         return warnings;
     }
 
+    /** Returns why the restore point that follows one can't be used; empty if there is none, or it is intact. */
+    static Optional<String> lossAfter(BackupSource.Chosen chosen, RestorePoint point) throws IOException {
+        var next = chosen.timeline().points().stream()
+                .filter(key -> ManifestKey.ORDER.compare(key, point.key()) > 0)
+                .findFirst()
+                .filter(key -> chosen.reader().canRead(key.copy()));
+        if (next.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return chosen.reader()
+                    .read(next.get())
+                    .previous()
+                    .filter(key -> ManifestKey.ORDER.compare(key, point.key()) > 0)
+                    .map(key -> "the later ones until " + Text.time(key.timeMs()) + " are missing");
+        } catch (DamagedObjectException e) {
+            return Optional.of("the next one, of " + Text.time(next.get().timeMs()) + ", is damaged");
+        }
+    }
+
     /** What the next restore point shows to have been written in between. */
     private static Optional<String> missedUntil(
             BackupSource.Chosen chosen, RestorePoint point, ManifestKey nextKey, List<TopicDefinition> topics)
@@ -66,16 +93,15 @@ final class RestoreWarnings {
         var missed = "records written after the restore point of "
                 + Text.time(point.key().timeMs()) + " are not restored";
         var time = Text.time(nextKey.timeMs());
-        RestorePoint next;
-        try {
-            if (!chosen.reader().canRead(nextKey.copy())) {
-                return Optional.of(missed + "; the next one, of " + time + ", needs key "
-                        + nextKey.copy().keyId());
-            }
-            next = chosen.reader().read(nextKey);
-        } catch (DamagedObjectException e) {
-            return Optional.of(missed + "; the next one, of " + time + ", is damaged");
+        if (!chosen.reader().canRead(nextKey.copy())) {
+            return Optional.of(missed + "; the next one, of " + time + ", needs key "
+                    + nextKey.copy().keyId());
         }
+        var loss = lossAfter(chosen, point);
+        if (loss.isPresent()) {
+            return Optional.of(missed + "; " + loss.get());
+        }
+        var next = chosen.reader().read(nextKey);
         boolean all = topics.size() == point.metadata().topics().size();
         var names = topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
         var lost = next.gaps().stream()

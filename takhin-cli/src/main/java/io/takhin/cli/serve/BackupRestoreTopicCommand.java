@@ -193,6 +193,7 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                         point -> (incomplete || point.key().complete())
                                 && point.metadata().topic(name).isPresent());
         if (last.isPresent() && chosen.toMs().isEmpty()) {
+            source.requireLast(chosen, last.get(), "topic " + name);
             return last.get();
         }
         throw TakhinException.of(

@@ -131,6 +131,40 @@ class BackupCommandsTest {
         assertTrue(cli.err().contains("topic orders was deleted or rolled back"), cli.err());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusesAnEarlierStateOfADeletedTopicIfItsLastRestorePointIsLost(boolean emptied) throws IOException {
+        // Given
+        var last = backup.files("/manifests/").getLast();
+        backup.delete("orders");
+        backup.restartChain();
+        backup.point("2026-01-31T11:03:00Z", "");
+
+        // When
+        if (emptied) {
+            Files.write(last, new byte[0]);
+        } else {
+            Files.delete(last);
+        }
+
+        // Then
+        assertEquals(ExitCode.BAD_DATA, run("restore-topic", "orders"), cli::err);
+        assertTrue(cli.err().contains("--to 2026-01-31T11:01:00"), cli.err());
+        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:01:30Z"));
+        assertTrue(cli.err().contains(emptied ? "is damaged" : "are missing"), cli.err());
+    }
+
+    @Test
+    void warnsOfATimeThatOccursTwice() throws IOException {
+        // Given
+        backup.write("orders", "late");
+        backup.point("2026-01-31T11:01:10Z", "");
+
+        // Then
+        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:01:30Z"));
+        assertTrue(cli.err().contains("the cluster's clock was set back"), cli.err());
+    }
+
     @Test
     void restoresAnUnfinishedCopyOnlyOnRequest() throws IOException {
         // Given

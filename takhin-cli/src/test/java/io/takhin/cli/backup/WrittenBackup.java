@@ -82,6 +82,10 @@ final class WrittenBackup implements ClusterSource {
         write(topic, value.getBytes(StandardCharsets.UTF_8));
     }
 
+    void restartChain() {
+        writer.restartChain();
+    }
+
     void delete(String topic) {
         ids.remove(topic);
     }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -34,6 +35,11 @@ public final class BackupCheck implements BackupReader.Visitor {
     private final Map<Named, List<Damage>> damaged = new HashMap<>();
     private final Map<String, Problem> problems = new LinkedHashMap<>();
     private final Set<ManifestKey> broken = new HashSet<>();
+    private final Set<ManifestKey> lost = new HashSet<>();
+
+    /** The oldest restore point that is verified and subject to expiry. Later ones can't have expired. */
+    private final Optional<ManifestKey> oldest;
+
     private @Nullable RestorePoint previous;
     private long objects;
     private long bytes;
@@ -67,6 +73,11 @@ public final class BackupCheck implements BackupReader.Visitor {
         this.reader = reader;
         this.wanted = Set.copyOf(points);
         this.progress = progress;
+        var own = reader.catalog()
+                .ancestry(points.stream().map(ManifestKey::writer).collect(Collectors.toSet()));
+        var expiring = reader.catalog().withoutShared(own, own);
+        this.oldest =
+                points.stream().filter(key -> expiring.contains(key.writer())).findFirst();
     }
 
     /**
@@ -103,12 +114,11 @@ public final class BackupCheck implements BackupReader.Visitor {
                         .manifests());
         return new Result(
                 points.stream().filter(key -> !broken.contains(key)).toList(),
-                points.stream()
-                        .filter(broken::contains)
-                        .filter(remaining::contains)
+                Stream.concat(points.stream().filter(broken::contains).filter(remaining::contains), lost.stream())
+                        .sorted(ManifestKey.ORDER)
                         .toList(),
                 problems.values().stream()
-                        .filter(problem -> remaining.contains(problem.last))
+                        .filter(problem -> remaining.contains(problem.last) || lost.contains(problem.last))
                         .toList(),
                 objects,
                 bytes);
@@ -132,6 +142,10 @@ public final class BackupCheck implements BackupReader.Visitor {
         if (!wanted.contains(point.key())) {
             return;
         }
+        point.previous().filter(this::isLost).ifPresent(key -> {
+            lost.add(key);
+            add(key, key.key(), "the manifest is missing, and possibly earlier ones");
+        });
         if (previous != null && !previous.key().copy().equals(point.key().copy())) {
             previous = null;
             damaged.clear();
@@ -148,6 +162,13 @@ public final class BackupCheck implements BackupReader.Visitor {
                         > point.partition(damage.partition()).start())
                 .sorted(Comparator.comparing(Damage::key))
                 .forEach(damage -> add(point.key(), damage.key(), damage.text(names)));
+    }
+
+    /** Whether the store lacks a restore point that can't have expired, because an older chain is still there. */
+    private boolean isLost(ManifestKey key) {
+        return !wanted.contains(key)
+                && oldest.filter(first -> ManifestKey.ORDER.compare(first, key) < 0 && !first.sharesChain(key))
+                        .isPresent();
     }
 
     private void read(RestorePoint point) throws IOException {

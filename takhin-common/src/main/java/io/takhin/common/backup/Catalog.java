@@ -109,6 +109,19 @@ public record Catalog(
         return timelines;
     }
 
+    /**
+     * The writers among {@code candidates} that no timeline of another cluster descends from.
+     *
+     * @param own all writers of the cluster that the candidates belong to
+     */
+    public Set<String> withoutShared(Set<String> candidates, Set<String> own) {
+        var rest = new HashSet<>(candidates);
+        timelines().stream()
+                .filter(timeline -> !own.contains(timeline.id()))
+                .forEach(other -> rest.removeAll(other.writers()));
+        return rest;
+    }
+
     /** The manifests of some writers, in order. */
     public List<ManifestKey> of(Set<String> writers) {
         return manifests.stream().filter(key -> writers.contains(key.writer())).toList();

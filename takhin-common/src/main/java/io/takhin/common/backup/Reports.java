@@ -5,26 +5,38 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What {@code takhin backup verify} has left in a {@link FullCopy} for the cluster, which it may not be able to reach:
- * the time of a successful rehearsal, and the keys of damaged objects.
+ * The control objects of a {@link FullCopy}: the markers of its writers, and what others have left there for the
+ * cluster, which they may not be able to reach. {@code takhin backup verify} reports successful rehearsals and damaged
+ * objects, and a writer that begins in another full copy marks its predecessor as superseded.
  *
  * @param writers the ids of all writers with a marker
- * @param rehearsedMs the time of the last successful rehearsal, in ms since the epoch; 0 if there was none
+ * @param superseded the ids of those from which a writer in another full copy descends
+ * @param rehearsalsMs the times of successful rehearsals in ascending order, in ms since the epoch
  * @param damageReports the keys of reports about damaged objects
- * @param outdated the keys of reports about earlier rehearsals
  */
-public record Reports(Set<String> writers, long rehearsedMs, List<String> damageReports, List<String> outdated) {
+public record Reports(
+        Set<String> writers, Set<String> superseded, List<Long> rehearsalsMs, List<String> damageReports) {
+
+    /** No control objects. */
+    public static final Reports NONE = new Reports(Set.of(), Set.of(), List.of(), List.of());
 
     private static final String REHEARSED = "rehearsed-";
     private static final String DAMAGED = "damaged-objects";
+    private static final String SUPERSEDED = "superseded-";
+
+    /** A rehearsal that is further in the future was run with a wrong clock, and would silence the alert. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
 
     /** Lists the markers and reports of a copy, with one request. */
     public static Reports list(ObjectStore store, FullCopy copy) throws IOException {
@@ -32,28 +44,52 @@ public record Reports(Set<String> writers, long rehearsedMs, List<String> damage
         store.list(
                 copy.control(),
                 object -> names.add(object.key().substring(copy.control().length())));
-        var rehearsals = names.stream()
-                .filter(name -> name.matches(REHEARSED + "\\d{13}"))
-                .toList();
         return new Reports(
                 names.stream().filter(WriterMarker::isId).collect(Collectors.toSet()),
-                rehearsals.isEmpty() ? 0 : Long.parseLong(rehearsals.getLast().substring(REHEARSED.length())),
-                names.stream()
-                        .filter(name -> name.startsWith(DAMAGED))
-                        .map(name -> copy.control() + name)
-                        .toList(),
-                rehearsals.stream()
-                        .limit(Math.max(0, rehearsals.size() - 1))
-                        .map(name -> copy.control() + name)
-                        .toList());
+                after(SUPERSEDED, WriterMarker.ID_PATTERN, names).collect(Collectors.toSet()),
+                after(REHEARSED, "\\d{13}", names).map(Long::valueOf).toList(),
+                names.contains(DAMAGED) ? List.of(copy.control() + DAMAGED) : List.of());
+    }
+
+    private static Stream<String> after(String prefix, String pattern, Set<String> names) {
+        return names.stream()
+                .filter(name -> name.matches(prefix + pattern))
+                .map(name -> name.substring(prefix.length()));
+    }
+
+    /** The time of the last rehearsal that is not in the future, in ms since the epoch; 0 if there was none. */
+    public long rehearsedMs(long nowMs) {
+        return rehearsalsMs.reversed().stream()
+                .filter(ms -> ms <= nowMs + CLOCK_SKEW_MAX.toMillis())
+                .findFirst()
+                .orElse(0L);
+    }
+
+    /** The keys of the reports that a check of the store has handled: those of damage and of other rehearsals. */
+    public List<String> handled(FullCopy copy, long nowMs) {
+        var rehearsals =
+                rehearsalsMs.stream().filter(ms -> ms != rehearsedMs(nowMs)).map(ms -> rehearsal(copy, ms));
+        return Stream.concat(damageReports.stream(), rehearsals).toList();
+    }
+
+    /** The same without reports of damage. */
+    public Reports withoutDamage() {
+        return new Reports(writers, superseded, rehearsalsMs, List.of());
+    }
+
+    private static String rehearsal(FullCopy copy, long ms) {
+        return copy.control() + REHEARSED + String.format(Locale.ROOT, "%013d", ms);
+    }
+
+    /** Tells a writer of a full copy, in case it is still running, that a descendant writes to another copy. */
+    public static void putSuperseded(ObjectStore store, FullCopy copy, String writer) throws IOException {
+        new BackupStore(store, copy, Optional.empty())
+                .put(copy.control() + SUPERSEDED + writer, ByteBuffer.allocate(0), Optional.empty());
     }
 
     /** Records a successful rehearsal, at a time in ms since the epoch. */
     public static void putRehearsal(BackupStore store, long nowMs) throws IOException {
-        store.put(
-                store.copy().control() + REHEARSED + String.format(Locale.ROOT, "%013d", nowMs),
-                ByteBuffer.allocate(0),
-                store.secret());
+        store.put(rehearsal(store.copy(), nowMs), ByteBuffer.allocate(0), store.secret());
     }
 
     /** Asks the cluster to read these objects back, and to store them again. */

@@ -5,8 +5,10 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a manifest describes, together with the manifests before it in its chain. Immutable.
@@ -29,6 +31,14 @@ public record RestorePoint(
         gaps = List.copyOf(gaps);
     }
 
+    /** The restore point before in the same full copy, as its writer knew it. The store may no longer have it. */
+    public Optional<ManifestKey> previous() {
+        var prefix = key.copy().manifests();
+        return Optional.ofNullable(facts.previous)
+                .filter(name -> name.startsWith(prefix))
+                .flatMap(name -> ManifestKey.parse(key.copy(), name.substring(prefix.length())));
+    }
+
     /**
      * The parts of a restore point that are small enough for every manifest.
      *
@@ -37,8 +47,15 @@ public record RestorePoint(
      * @param nextProducerId the first producer id that the cluster had not allocated
      * @param reason why it was made out of turn, such as "before deleting topic orders"; otherwise empty
      * @param unfinished why it is not complete, a line for each of the first partitions; empty if it is
+     * @param previous the key of the restore point before in the same full copy; null for the first
      */
-    public record Facts(long startedMs, long term, long nextProducerId, String reason, List<String> unfinished) {
+    public record Facts(
+            long startedMs,
+            long term,
+            long nextProducerId,
+            String reason,
+            List<String> unfinished,
+            @Nullable String previous) {
 
         /** Copies the list. */
         public Facts {

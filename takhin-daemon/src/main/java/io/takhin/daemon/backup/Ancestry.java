@@ -3,9 +3,12 @@ package io.takhin.daemon.backup;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.DamagedObjectException;
+import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.write.GapLog;
+import io.takhin.common.store.ObjectStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableSet;
@@ -46,6 +49,21 @@ record Ancestry(Set<String> writers) {
                 .limit(WRITERS_KEPT)
                 .forEach(forgotten::remove);
         return List.copyOf(forgotten);
+    }
+
+    /**
+     * Marks the newest writer that the store knows as superseded, if it wrote to another full copy than the new one. If
+     * this cluster is a clone, that writer is still running in the original, and would not see the new marker.
+     */
+    void supersede(ObjectStore store, Catalog catalog, FullCopy continuedIn) throws IOException {
+        var last =
+                catalog.writers().reversed().stream().filter(writers::contains).findFirst();
+        for (var copy : catalog.copies().entrySet()) {
+            if (last.filter(copy.getValue()::contains).isPresent()
+                    && !copy.getKey().equals(continuedIn)) {
+                Reports.putSuperseded(store, copy.getKey(), last.orElseThrow());
+            }
+        }
     }
 
     /** Reads where a session with this encryption key continues, and tells {@code gaps} the last restore point. */

@@ -57,6 +57,7 @@ final class BackupSession {
     private static final int EXPIRIES = 24;
 
     private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
+    private static final int EXPIRY_DELAY_INTERVALS = 3;
     private static final int CHECK_INTERVALS_MIN = 10;
     private static final Duration CHECK_INTERVAL_MAX = Duration.ofHours(6);
     private static final int GAPS_SHOWN = 10;
@@ -68,13 +69,14 @@ final class BackupSession {
     private final Ancestry ancestry;
     private final BackupWriter writer;
     private final Repairs repairs = new Repairs();
-    private volatile Reports reports = new Reports(Set.of(), 0, List.of(), List.of());
+    private volatile Reports reports = Reports.NONE;
     private volatile List<Timeline> others = List.of();
     private volatile boolean othersActive;
     private volatile boolean ended;
     private volatile long checkedMs;
     private volatile long checkNanos;
     private long expiryNanos;
+    private boolean hasExpired;
 
     /** The cluster, as its metadata leader sees it. */
     interface Cluster extends ClusterSource {
@@ -130,6 +132,7 @@ final class BackupSession {
         var earlier =
                 registered.stream().filter(other -> !other.equals(id)).sorted().toList();
         store.putMarker(new WriterMarker(Manifest.VERSION, id, earlier, settings.origin, true));
+        ancestry.supersede(settings.store, catalog, copy);
         if (start.progress().isEmpty()) {
             LOG.atInfo().addKeyValue("directory", copy.prefix()).log("the backup begins a full copy");
         }
@@ -148,7 +151,10 @@ final class BackupSession {
                         settings.gaps,
                         this::readReports));
         this.checkNanos = settings.nanos.getAsLong();
-        this.expiryNanos = checkNanos;
+        // If this cluster is a clone, the original gets time to notice, and to begin the timeline that protects its
+        // past.
+        this.expiryNanos = checkNanos
+                + settings.interval.multipliedBy(EXPIRY_DELAY_INTERVALS).toNanos();
     }
 
     private BackupReader reader(Catalog catalog) {
@@ -195,6 +201,10 @@ final class BackupSession {
         reports = Reports.list(settings.store, store.copy());
         if (!ancestry.writers().containsAll(reports.writers())) {
             throw end("another cluster with the same id writes to the backup; a new full copy begins");
+        }
+        if (reports.superseded().contains(id)) {
+            // Further manifests of this writer would count as the past of the clone, and be hidden by its own.
+            throw end("another cluster with the same id writes to the backup; a new timeline begins");
         }
     }
 
@@ -247,8 +257,8 @@ final class BackupSession {
      *
      * <p>A check lists the objects of each partition. The next check therefore follows after one backup interval per
      * partition, which limits the requests that checks add to an idle backup. The pause is at least
-     * {@link #CHECK_INTERVALS_MIN} intervals, and exactly that while a repair is pending or another cluster is writing
-     * to the backup. It never exceeds {@link #CHECK_INTERVAL_MAX}.
+     * {@link #CHECK_INTERVALS_MIN} intervals, and exactly that before the first expiry, while a repair is pending or
+     * another cluster is writing to the backup. It never exceeds {@link #CHECK_INTERVAL_MAX}.
      */
     void maintain() throws IOException {
         var point = writer.newest().orElseThrow();
@@ -262,15 +272,17 @@ final class BackupSession {
         if (!repairs.isPending()) {
             checkedMs = settings.clock.millis();
             if (settings.nanos.getAsLong() - expiryNanos >= 0) {
-                new Expiry(reader, ancestry.writers(), store.copy()).run(settings.retention, settings.interval);
+                new Expiry(reader, reader.catalog().withoutShared(ancestry.writers(), own), store.copy())
+                        .run(settings.retention, settings.interval);
+                hasExpired = true;
                 expiryNanos = settings.nanos.getAsLong() + expiryInterval().toNanos();
             }
         }
-        reports = new Reports(reported.writers(), reports.rehearsedMs(), List.of(), List.of());
-        settings.store.delete(Stream.concat(reported.damageReports().stream(), reported.outdated().stream())
-                .toList());
-        long intervals =
-                othersActive || repairs.isPending() ? 0 : point.partitions().size();
+        reports = reports.withoutDamage();
+        settings.store.delete(reported.handled(store.copy(), settings.clock.millis()));
+        long intervals = othersActive || repairs.isPending() || !hasExpired
+                ? 0
+                : point.partitions().size();
         var pause = settings.interval.multipliedBy(Math.max(CHECK_INTERVALS_MIN, intervals));
         checkNanos = settings.nanos.getAsLong() + Math.min(pause.toNanos(), CHECK_INTERVAL_MAX.toNanos());
     }
@@ -324,7 +336,7 @@ final class BackupSession {
                 point.map(known -> Math.abs(nowMs - known.facts().startedMs())).orElse(-1L),
                 writer.pendingBytes(),
                 checkedMs,
-                reports.rehearsedMs(),
+                reports.rehearsedMs(nowMs),
                 others.size(),
                 gaps.subList(Math.max(0, gaps.size() - GAPS_SHOWN), gaps.size()));
     }

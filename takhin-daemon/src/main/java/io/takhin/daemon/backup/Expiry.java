@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * manifest is garbage unless that manifest refers to it, or the first manifest of a later writer does. This rule also
  * removes uploads that no manifest ever referred to.
  *
- * @param own the ids of this cluster's writers. Objects of other writers are never deleted
+ * @param own the ids of the writers that only this cluster's timeline has. Objects of other writers are never deleted,
+ *     so a clone with a shorter retention can't delete the past that it shares with the original
  * @param current the full copy that is being written. Earlier ones may be encrypted with another key, so their
  *     manifests are not read, and their records are deleted only when all of their manifests have expired
  */
@@ -53,8 +54,12 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
         }
         int expired = expired(manifests, retention, interval);
         var kept = manifests.subList(expired, manifests.size());
+        // Oldest chain first, so that an interruption leaves no hole that would look like lost manifests.
         reader.store()
-                .delete(manifests.subList(0, expired).reversed().stream()
+                .delete(manifests.subList(0, expired).stream()
+                        .sorted(Comparator.comparing(ManifestKey::writer)
+                                .thenComparingLong(ManifestKey::base)
+                                .thenComparing(ManifestKey.ORDER.reversed()))
                         .map(ManifestKey::key)
                         .toList());
         deleteObjects(kept.stream().filter(key -> key.copy().equals(current)).toList());
@@ -127,7 +132,9 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
         var garbage = new TreeSet<String>();
         store.store().list(prefix, object -> {
             var name = OBJECT.matcher(object.key().substring(prefix.length()));
-            if (name.matches() && isBefore(name.group(1), Long.parseLong(name.group(2)), oldest)) {
+            if (name.matches()
+                    && own.contains(name.group(1))
+                    && isBefore(name.group(1), Long.parseLong(name.group(2)), oldest)) {
                 garbage.add(object.key());
             }
         });

@@ -159,6 +159,97 @@ class BackupSessionTest {
     }
 
     @Test
+    void beginsItsOwnTimelineIfACloneWritesWithAnotherKey() throws IOException {
+        // Given
+        point("real 1");
+        cluster.copy().session(store, Optional.of(NEW), new GapLog()).storeRestorePoint("");
+
+        // When
+        assertThrows(IOException.class, () -> point("real 2"));
+        restart();
+        var point = point("real 3");
+
+        // Then
+        var timelines = reader().catalog().timelines();
+        assertEquals(2, timelines.size());
+        assertEquals(Optional.of(point.key()), timelines.getFirst().at(Optional.empty(), false));
+        assertEquals(List.of("real 1", "real 2", "real 3"), values(point));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neitherACloneNorTheOriginalExpiresTheirCommonPast(boolean otherKey) throws IOException {
+        // Given
+        var first = point("a");
+        cluster.log("orders", 0).trim(1);
+        for (int minute = 0; minute < 90; minute++) {
+            point("b");
+        }
+        var clone = cluster.copy();
+        var cloned = clone.session(store, Optional.of(NEW).filter(_ -> otherKey), new GapLog());
+        cloned.storeRestorePoint("");
+
+        // When: the clone checks the store before the original has noticed it
+        cloned.maintain();
+        assertThrows(IOException.class, () -> point("c"));
+        restart();
+        for (int minute = 0; minute < 90; minute++) {
+            point("d");
+            session.maintain();
+            clone.elapsedMs += 60_000;
+            cloned.storeRestorePoint("");
+            cloned.maintain();
+        }
+
+        // Then
+        assertEquals(List.of("a"), values(reader().read(first.key())));
+        var timelines = reader().catalog().timelines();
+        assertEquals(2, timelines.size());
+        for (var timeline : timelines) {
+            assertTrue(timeline.points().size() < 91 + 70, "its own restore points expire");
+            assertEquals(
+                    List.of(),
+                    BackupCheck.run(reader(NEW), timeline.points(), _ -> {}).problems());
+        }
+    }
+
+    @Test
+    void aVerificationNoticesRestorePointsThatAreLostBetweenOthers() throws IOException {
+        // Given
+        point("a");
+        restart();
+        var lost = point("b").key();
+        restart();
+        point("c");
+        assertEquals(List.of(), verify().broken());
+
+        // When
+        store.lose(List.of(lost.key()));
+
+        // Then
+        assertEquals(List.of(lost), verify().broken());
+    }
+
+    @Test
+    void ignoresARehearsalInTheFuture() throws IOException {
+        // Given
+        var first = point("a");
+        var copy = reader().open(first.key().copy());
+        Reports.putRehearsal(copy, first.key().timeMs() + Duration.ofDays(365).toMillis());
+        Reports.putRehearsal(copy, first.key().timeMs());
+
+        // When
+        point("b");
+        session.maintain();
+
+        // Then
+        assertEquals(first.key().timeMs(), session.progress(1).rehearsedMs());
+        assertEquals(
+                List.of(first.key().timeMs()),
+                Reports.list(store, first.key().copy()).rehearsalsMs());
+    }
+
+    @Test
     void isNoRestorePointBeforeTheFirstCopyIsCompleteButKeepsItsProgress() throws IOException {
         // Given
         IntStream.range(0, 20).forEach(n -> write("value " + n));

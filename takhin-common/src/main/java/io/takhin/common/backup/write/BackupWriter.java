@@ -324,7 +324,13 @@ public final class BackupWriter {
         if (problems.size() > PROBLEMS_LISTED) {
             unfinished.add((problems.size() - PROBLEMS_LISTED) + " more partitions are not complete");
         }
-        var facts = new RestorePoint.Facts(current.startedMs, made.term(), made.nextProducerId(), reason, unfinished);
+        var facts = new RestorePoint.Facts(
+                current.startedMs,
+                made.term(),
+                made.nextProducerId(),
+                reason,
+                unfinished,
+                last == null ? null : last.key().key());
         var point = chain.append(
                 current.timeMs, complete, key -> new RestorePoint(key, facts, made.metadata(), partitions, known));
         manifestNanos = options.nanos.getAsLong();
