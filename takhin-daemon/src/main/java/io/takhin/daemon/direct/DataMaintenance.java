@@ -3,6 +3,7 @@ package io.takhin.daemon.direct;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -80,7 +81,16 @@ final class DataMaintenance {
 
     private void retain() {
         var logs = ports.logs().partitions().stream().flatMap(id -> ports.logs().replica(id).stream());
-        ports.retention().expired(logs, ports.clock().millis()).ifPresent(workers::apply);
+        var expired = ports.retention().expired(logs, ports.clock().millis());
+        if (expired.isPresent()) {
+            workers.apply(expired.get());
+            try {
+                // There is no Raft log that would repeat the deletion after a crash.
+                ports.logs().syncStartOffsets();
+            } catch (IOException e) {
+                throw new UncheckedIOException("can't write the start offsets of the logs", e);
+            }
+        }
     }
 
     private void forget() {

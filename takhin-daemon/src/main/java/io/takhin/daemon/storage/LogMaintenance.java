@@ -10,6 +10,7 @@ import io.takhin.daemon.storage.log.LogScheduler;
 import io.takhin.daemon.storage.recover.StoreCheckpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +33,8 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
     private static final Duration PRODUCER_CHECK_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Duration FILE_CHECK_INTERVAL = Duration.ofSeconds(10);
 
     /** For how long reads do not verify new records. */
     private static final Duration UNVERIFIED_MAX_AGE = Duration.ofMinutes(1);
@@ -77,6 +80,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
         scheduler.every(IDLE_CHECK_INTERVAL, "release of idle segments", this::releaseIdle);
         scheduler.every(UNVERIFIED_MAX_AGE, "verification of new records", this::verifyNewRecords);
         scheduler.every(SCARCE_CHECK_INTERVAL, "release of segments while files are scarce", this::releaseIfScarce);
+        scheduler.every(FILE_CHECK_INTERVAL, "check of active segments", this::findDeletedFiles);
         cleaner.every(options.cleanerInterval(), "compaction", this::compact);
         if (options.scrubBytesPerSecond() > 0) {
             scheduler.every(Duration.ofSeconds(1), "verification", () -> scrubber.run(options.scrubBytesPerSecond()));
@@ -154,6 +158,18 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
     /** The damaged logs that can't be repaired automatically, each with the next step for users. */
     Map<PartitionId, String> damages() {
         return Map.copyOf(damages);
+    }
+
+    /** Reports logs whose active segment was deleted. Appends to the open file would succeed, and be lost with it. */
+    void findDeletedFiles() {
+        forEachIdle(log -> {
+            var file = log.unified().activeSegment().log().file().toPath();
+            if (log.endOffset() > log.startOffset()
+                    && Files.notExists(file)
+                    && !log.changes().isDeleted()) {
+                damaged(log.id(), new IOException(file + " was deleted while the node was running"));
+            }
+        });
     }
 
     /** Verifies this many bytes of the logs again. */

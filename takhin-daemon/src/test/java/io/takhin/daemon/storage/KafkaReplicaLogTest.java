@@ -2,11 +2,14 @@ package io.takhin.daemon.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -60,6 +63,46 @@ class KafkaReplicaLogTest {
             // Then
             assertEquals(List.of("1=b", "2=c"), read(store, 1));
             assertEquals(List.of("2=c"), read(store, 2));
+        }
+    }
+
+    @Test
+    void deletesTheLastSegmentWhenAllRecordsAreTrimmed() throws IOException {
+        // Given
+        try (var store = open(List.of())) {
+            store.create(TOPIC);
+            append(store, 1, "a");
+
+            // When
+            log(store).trimTo(1);
+
+            // Then
+            try (var files = Files.walk(directory)) {
+                assertEquals(
+                        List.of("00000000000000000001.log"),
+                        files.map(file -> file.getFileName().toString())
+                                .filter(name -> name.endsWith(".log"))
+                                .toList());
+            }
+        }
+        try (var store = open(List.of(TOPIC))) {
+            append(store, 2, "b");
+            assertEquals(List.of("1=b"), read(store, 1));
+        }
+    }
+
+    @Test
+    void appliesASmallMaximumSizeToClientsButNotToCoordinators() throws IOException {
+        try (var store = new KafkaReplicaStore(
+                StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of("max.message.bytes", "100")))) {
+            // Given
+            store.open(List.of(), (_, _) -> {});
+            store.create(TOPIC);
+            var value = "x".repeat(5000);
+
+            // Then
+            assertInstanceOf(Outcome.Rejected.class, log(store).validate(Records.batch(value), AppendOrigin.CLIENT));
+            assertInstanceOf(Outcome.Done.class, log(store).validate(Records.batch(value), AppendOrigin.COORDINATOR));
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.CapturedLog;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +62,25 @@ class ScrubberTest {
 
             // Then
             assertEquals(Map.of(), maintenance.damages());
+        }
+    }
+
+    @Test
+    void findsAnActiveSegmentThatWasDeleted() throws Exception {
+        try (var store = new TestStore(directory.resolve("logs"))) {
+            // Given
+            var topic = store.create("t", 1, Map.of());
+            TestStore.write(store.log(topic), batch("value"), AppendOrigin.CLIENT, 0);
+            var maintenance = store.store().maintenance();
+            maintenance.findDeletedFiles();
+            assertEquals(Map.of(), maintenance.damages());
+
+            // When
+            Files.delete(store.segments(topic).getLast().log());
+            maintenance.findDeletedFiles();
+
+            // Then
+            assertTrue(maintenance.damages().get(topic.partition(0)).contains("was deleted while"));
         }
     }
 

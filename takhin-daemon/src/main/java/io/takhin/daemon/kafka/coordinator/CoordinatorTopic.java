@@ -55,8 +55,10 @@ public final class CoordinatorTopic {
 
     /** Maximum size of a record batch, in bytes. */
     int batchBytesMax() {
-        return rules.batchBytesMax(
-                state().<Map<String, String>>map(TopicState::configs).orElseGet(topic::configs));
+        return Math.max(
+                TopicConfigRules.COORDINATOR_BATCH_BYTES_MIN,
+                rules.batchBytesMax(
+                        state().<Map<String, String>>map(TopicState::configs).orElseGet(topic::configs)));
     }
 
     /** The id of a partition; empty if it doesn't exist. */

@@ -10,6 +10,12 @@ import java.util.Optional;
 /** The valid topic configs: Kafka's names, bounds and defaults. */
 public interface TopicConfigRules {
 
+    /**
+     * The size that a batch of a coordinator may have even if {@code max.message.bytes} is lower, in bytes: Kafka's
+     * default. A limit that is meant for producers must not stop consumer groups and transactions.
+     */
+    int COORDINATOR_BATCH_BYTES_MIN = 1_048_588;
+
     /** Why a topic's configs are invalid as a whole; empty if they are valid. */
     Optional<String> problem(Map<String, String> configs);
 

@@ -35,7 +35,7 @@ public final class AppendValidator {
     }
 
     Outcome<Validated> validate(TopicPartition partition, LogConfig config, ByteBuffer batches, AppendOrigin origin) {
-        var problem = checks.problem(batches, config);
+        var problem = checks.problem(batches, config, origin);
         if (problem.isPresent()) {
             return new Outcome.Rejected<>(problem.get());
         }
@@ -60,7 +60,7 @@ public final class AppendValidator {
         }
         var whole = joined(checked);
         // Recompression may have increased the size.
-        return checks.problem(whole, config)
+        return checks.problem(whole, config, origin)
                 .<Outcome<Validated>>map(Outcome.Rejected::new)
                 .orElse(Outcome.done(new Validated(whole, origin, appendTimeMs)));
     }

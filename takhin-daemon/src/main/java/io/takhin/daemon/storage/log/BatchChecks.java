@@ -6,6 +6,8 @@ import static io.takhin.daemon.core.Rejection.Reason.UNSUPPORTED_FORMAT;
 
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.storage.verify.DecompressedSize;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -29,7 +31,7 @@ record BatchChecks(long decompressedBytesMax) {
      * Checks the header of each batch. Kafka would silently drop an incomplete batch at the end, and throw for an
      * unknown compression type.
      */
-    Optional<Rejection> problem(ByteBuffer batches, LogConfig config) {
+    Optional<Rejection> problem(ByteBuffer batches, LogConfig config, AppendOrigin origin) {
         int at = batches.position();
         if (at == batches.limit()) {
             return reject(CORRUPT_BATCH, "the request contains no batch");
@@ -49,8 +51,11 @@ record BatchChecks(long decompressedBytesMax) {
             if (size < BatchFormat.RECORDS || size > left) {
                 return reject(CORRUPT_BATCH, "incomplete batch: " + left + " of " + size + " bytes");
             }
-            if (size > config.maxMessageSize()) {
-                return tooLarge(size, "max.message.bytes", config.maxMessageSize());
+            int bytesMax = origin == AppendOrigin.CLIENT
+                    ? config.maxMessageSize()
+                    : Math.max(config.maxMessageSize(), TopicConfigRules.COORDINATOR_BATCH_BYTES_MIN);
+            if (size > bytesMax) {
+                return tooLarge(size, "max.message.bytes", bytesMax);
             }
             if (size > BatchFormat.BYTES_MAX) {
                 return reject(

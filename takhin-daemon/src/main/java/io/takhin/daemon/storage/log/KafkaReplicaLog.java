@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -71,12 +72,16 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
 
     @Override
     public void trimTo(long startOffset) throws IOException {
-        if (startOffset <= startOffset()) {
+        if (startOffset <= startOffset() && !isActiveSegmentTrimmed()) {
             return;
         }
         try {
             changes().withMaintenanceLock(() -> {
                 unified().maybeIncrementLogStartOffset(startOffset, LogStartOffsetIncrementReason.ClientRecordDeletion);
+                if (isActiveSegmentTrimmed()) {
+                    // Kafka never deletes the active segment, so the records of an idle partition would stay on disk.
+                    changes().withWriteLock(this::roll);
+                }
                 // Retention is disabled in the log, so this deletes only segments before the start offset.
                 unified().deleteOldSegments();
                 verifier().segmentsDeleted();
@@ -84,6 +89,18 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
         } catch (KafkaException e) {
             throw failed("trim to offset " + startOffset, e);
         }
+    }
+
+    private void roll() {
+        try {
+            unified().roll();
+        } catch (IOException e) {
+            throw new KafkaStorageException(e);
+        }
+    }
+
+    private boolean isActiveSegmentTrimmed() {
+        return startOffset() == endOffset() && unified().activeSegment().baseOffset() < endOffset();
     }
 
     @Override
