@@ -113,7 +113,11 @@ final class ConsumerLags {
                     ? Optional.of(List.<ConsumerGroupAdmin.Member>of())
                     : answer(groups.get().describe(group.name(), TIMEOUT)).map(ConsumerGroupAdmin.Description::members);
             if (offsets.isPresent() && members.isPresent()) {
-                lags.addAll(lags(group.name(), ConsumerPosition.of(members.get(), offsets.get()), next));
+                lags.addAll(lags(
+                        group.name(),
+                        ConsumerPosition.of(
+                                members.get(), offsets.get(), backend.get().metadata()),
+                        next));
             } else {
                 complete = false;
             }

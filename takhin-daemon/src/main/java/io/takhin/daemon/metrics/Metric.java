@@ -62,7 +62,7 @@ enum Metric {
             GAUGE,
             "takhin_consumer_lag_records",
             "Records that a consumer group has not committed, as takhin group lag counts them, over all partitions of a"
-                    + " topic. An assigned partition without a committed offset counts with all its records.",
+                    + " topic. A partition without a committed offset counts with all its records.",
             "group",
             "topic"),
     LAG_SECONDS(

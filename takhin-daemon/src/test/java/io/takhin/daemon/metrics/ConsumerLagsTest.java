@@ -53,6 +53,20 @@ class ConsumerLagsTest {
     }
 
     @Test
+    void countsAPartitionWhoseConsumerExitedBeforeItsFirstCommit() throws InterruptedException {
+        // Given
+        backend.addPartition("orders");
+        backend.answerReads(ScriptedBackend.header(START_MS - 9000), ScriptedBackend.header(START_MS - 9000));
+        groups.commit("billing", "orders", 0, 100);
+
+        // When
+        measureAfter(0);
+
+        // Then
+        assertEquals(List.of(billing(100, 9000)), lags.view().lags());
+    }
+
+    @Test
     void countsTheAgeOfUnreadRecordsFromTheTimeTheyWereAppended() throws InterruptedException {
         // Given
         groups.commit("billing", "orders", 0, 100);

@@ -10,6 +10,7 @@ import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.security.SecurityChange;
@@ -88,6 +89,10 @@ final class ScriptedBackend implements Backend {
 
     CompletableFuture<Outcome<Appended>> lastAppend() {
         return lastAppend;
+    }
+
+    void addPartition(String topic) {
+        apply(new MetadataCommand.AddPartitions(partition(topic).topicId(), 2, ReplicaAssignment.NONE));
     }
 
     PartitionId partition(String topic) {

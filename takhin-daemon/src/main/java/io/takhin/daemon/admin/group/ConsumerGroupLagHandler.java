@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Method group.lag. The reply includes the partitions that the consumer group reads or has committed offsets for, and
- * all partitions of explicitly requested topics. Deleted partitions are omitted.
+ * Method group.lag. The reply includes all partitions of the topics that the consumer group reads or has committed
+ * offsets for, or of explicitly requested topics. Deleted partitions are omitted.
  */
 public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroupLag.Request, ConsumerGroupLag.Reply> {
 
@@ -41,8 +41,10 @@ public final class ConsumerGroupLagHandler implements UnaryHandler<ConsumerGroup
     @Override
     public ConsumerGroupLag.Reply handle(ConsumerGroupLag.Request request, Call call) {
         var found = groups.describe(request.name(), call);
-        var positions =
-                ConsumerPosition.of(found.members(), call.read(groups.groups().offsets(request.name(), call.left())));
+        var positions = ConsumerPosition.of(
+                found.members(),
+                call.read(groups.groups().offsets(request.name(), call.left())),
+                groups.backend().metadata());
         var requested = new HashSet<>(request.topics());
         var shown = new TreeSet<>(ConsumerGroups.ORDER);
         shown.addAll(positions.keySet());

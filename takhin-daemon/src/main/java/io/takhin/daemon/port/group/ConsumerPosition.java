@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.group;
 
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.Committed;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.Member;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.NamedPartition;
@@ -10,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a consumer group is in a partition. This is the one definition of lag, for commands, metrics and the web UI: a
- * consumer group lags in every partition that is assigned to a member or has a committed offset, by the offsets from
- * {@link #firstUnread} to the high watermark. If {@link io.takhin.daemon.port.log.UnreadRecords} finds no record for
- * consumers among them, the lag is 0.
+ * consumer group lags in every partition of each topic in which it has an assignment or a committed offset, by the
+ * offsets from {@link #firstUnread} to the high watermark. If {@link io.takhin.daemon.port.log.UnreadRecords} finds no
+ * record for consumers among them, the lag is 0.
  *
  * @param committed its committed offset, null for none
  * @param member the id of the member that the partition is assigned to, null for none
@@ -24,7 +25,8 @@ public record ConsumerPosition(
     public static final ConsumerPosition NONE = new ConsumerPosition(null, null);
 
     /** The positions of a consumer group with these members and offsets, the committed ones first. */
-    public static Map<NamedPartition, ConsumerPosition> of(List<Member> members, List<Committed> offsets) {
+    public static Map<NamedPartition, ConsumerPosition> of(
+            List<Member> members, List<Committed> offsets, MetadataImage image) {
         var positions = new LinkedHashMap<NamedPartition, ConsumerPosition>();
         offsets.forEach(offset -> positions.put(offset.partition(), new ConsumerPosition(offset.offset(), null)));
         for (var member : members) {
@@ -34,6 +36,11 @@ public record ConsumerPosition(
                         new ConsumerPosition(positions.getOrDefault(partition, NONE).committed, member.id()));
             }
         }
+        // Otherwise the lag would vanish when a consumer exits before its first commit in a partition.
+        positions.keySet().stream().map(NamedPartition::topic).distinct().toList().stream()
+                .flatMap(name -> image.topic(name).stream())
+                .forEach(topic -> topic.partitions()
+                        .forEach(id -> positions.putIfAbsent(new NamedPartition(topic.name(), id.partition()), NONE)));
         return positions;
     }
 
