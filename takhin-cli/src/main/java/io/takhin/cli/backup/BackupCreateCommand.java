@@ -48,6 +48,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -112,8 +113,9 @@ public record BackupCreateCommand(Clients clients) implements Command {
         var destination = invocation.get(DESTINATION);
         var path = BackupLocation.path(destination);
         boolean pipe = destination.equals(BackupLocation.PIPE);
-        boolean archive =
-                pipe || path.filter(file -> file.toString().endsWith(".zip")).isPresent();
+        boolean archive = pipe
+                || path.filter(file -> file.toString().toLowerCase(Locale.ROOT).endsWith(".zip"))
+                        .isPresent();
         if (archive && invocation.get(RESUME)) {
             throw TakhinException.of(ErrorCode.USAGE, "an archive can't be resumed: back up to a directory instead");
         }

@@ -8,7 +8,10 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.store.ArchiveStore;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.ObjectStores;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +42,10 @@ final class BackupLocation {
     /** Opens a backup for reading. */
     static ObjectStore open(Invocation invocation, String location) throws IOException {
         if (location.equals(PIPE)) {
-            return spooled(invocation);
+            if (invocation.console().attached().in()) {
+                throw TakhinException.of(ErrorCode.USAGE, "standard input is a terminal, not the archive of a backup");
+            }
+            return spooled(invocation, invocation.console().in(), "standard input");
         }
         var path = path(location);
         if (path.isEmpty()) {
@@ -51,7 +57,12 @@ final class BackupLocation {
         if (Files.isDirectory(path.get())) {
             return ObjectStores.open(path.get());
         }
-        return new ArchiveStore(path.get(), location);
+        if (Files.isRegularFile(path.get())) {
+            return new ArchiveStore(path.get(), location);
+        }
+        try (var pipe = new FileInputStream(path.get().toFile())) {
+            return spooled(invocation, new BufferedInputStream(pipe), location);
+        }
     }
 
     static ObjectStore bucket(String url) {
@@ -60,23 +71,20 @@ final class BackupLocation {
     }
 
     /** The manifest is at the end of an archive, so a pipe is first copied to a file that has no name afterwards. */
-    private static ObjectStore spooled(Invocation invocation) throws IOException {
-        if (invocation.console().attached().in()) {
-            throw TakhinException.of(ErrorCode.USAGE, "standard input is a terminal, not the archive of a backup");
-        }
+    private static ObjectStore spooled(Invocation invocation, InputStream pipe, String name) throws IOException {
         var file = Files.createTempFile(BackupSource.temporaryDirectory(invocation), "takhin-backup", ".zip");
         file.toFile().deleteOnExit();
         try {
             try (var out = Files.newOutputStream(file)) {
-                invocation.console().in().transferTo(out);
+                pipe.transferTo(out);
             } catch (IOException e) {
                 throw TakhinException.of(
                                 ErrorCode.STORAGE,
-                                "can't copy standard input to " + file + ": " + FileErrors.reason(e),
+                                "can't copy " + name + " to " + file + ": " + FileErrors.reason(e),
                                 e)
                         .withHint("name a directory with more space in TMPDIR, or pass the archive as a file");
             }
-            return new ArchiveStore(file, "standard input");
+            return new ArchiveStore(file, name);
         } finally {
             Files.delete(file);
         }

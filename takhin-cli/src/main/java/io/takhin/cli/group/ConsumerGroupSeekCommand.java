@@ -101,7 +101,12 @@ public record ConsumerGroupSeekCommand(Clients clients) implements Command {
                     "\"" + word + "\" is ambiguous: to move the committed offset use --shift-by " + word
                             + (word.startsWith("-") ? ", to go before the end --to end" + word : ""));
         }
-        return Values.offset(word);
+        try {
+            return Values.offset(word);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "invalid offset \"" + word + "\": expected start, end, N, end-N, -5m (before now) or a time", e);
+        }
     }
 
     private static long shift(String word) {

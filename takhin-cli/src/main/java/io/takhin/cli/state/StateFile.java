@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.takhin.cli.output.Documents;
+import io.takhin.common.config.YamlFile;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -79,6 +80,7 @@ final class StateFile {
 
     /** Configs are text, also where YAML reads a number or boolean. */
     private static void copy(JsonParser parser, JsonGenerator generator, boolean asText) throws IOException {
+        YamlFile.refuseAlias(parser);
         switch (parser.currentToken()) {
             case START_OBJECT -> {
                 generator.writeStartObject();

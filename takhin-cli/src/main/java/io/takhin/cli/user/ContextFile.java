@@ -10,6 +10,7 @@ import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,13 +53,17 @@ public record ContextFile(Path path) {
      * @throws TakhinException with USAGE, naming the line, if the file is invalid or unreadable
      */
     public Contexts read() {
-        if (Files.notExists(path)) {
+        if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
             return Contexts.NONE;
         }
         var problems = new ArrayList<ConfigProblem>();
         var top = new YamlFile(path, problems).read();
         if (!problems.isEmpty()) {
             throw invalid(problems.getFirst().toString());
+        }
+        if (top.entries().isEmpty()) {
+            // takhin never writes such a file, but a crash or a full disk can leave one.
+            throw invalid(path + ": the file is empty");
         }
         var entries = entries(top, "current", "contexts");
         var all = new ArrayList<Context>();

@@ -8,7 +8,10 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.common.backup.BackupSecret;
+import io.takhin.common.store.ArchiveOutput;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -152,6 +155,30 @@ class BackupCommandsTest {
         assertTrue(cli.err().contains("--to 2026-01-31T11:01:00"), cli.err());
         assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:01:30Z"));
         assertTrue(cli.err().contains(emptied ? "is damaged" : "are missing"), cli.err());
+    }
+
+    @Test
+    void readsAnArchiveFromANamedPipe() throws Exception {
+        // Given
+        var store = directory.resolve("store");
+        var archive = new ByteArrayOutputStream();
+        var output = new ArchiveOutput(archive);
+        for (var file : backup.files("")) {
+            output.put(store.relativize(file).toString(), List.of(ByteBuffer.wrap(Files.readAllBytes(file))));
+        }
+        output.finish();
+        var file = Files.write(directory.resolve("backup.zip"), archive.toByteArray());
+        var pipe = directory.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        var writer = new ProcessBuilder("cp", file.toString(), pipe.toString()).start();
+
+        // Then
+        try {
+            assertEquals(ExitCode.OK, run(pipe, "verify"), () -> cli.err());
+            assertTrue(cli.out().startsWith("intact: 3 restore points"), cli.out());
+        } finally {
+            writer.destroy();
+        }
     }
 
     @Test

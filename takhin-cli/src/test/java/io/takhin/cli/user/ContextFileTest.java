@@ -34,6 +34,19 @@ class ContextFileTest {
     }
 
     @Test
+    void refusesAnEmptiedFileAnAliasAndADanglingLink() throws IOException {
+        Files.createDirectories(file.path().getParent());
+        for (var text : List.of("", "current: &x a\ncontexts: {a: {bootstrap: *x}}")) {
+            Files.writeString(file.path(), text);
+            var refused = assertThrows(TakhinException.class, file::read);
+            assertTrue(refused.getMessage().contains(text.isEmpty() ? "is empty" : "aliases"), refused.getMessage());
+        }
+        Files.delete(file.path());
+        Files.createSymbolicLink(file.path(), home.resolve("gone"));
+        assertThrows(TakhinException.class, file::read);
+    }
+
+    @Test
     void readsWhatItWroteAndKeepsItForItsOwnerAlone() throws IOException {
         // Given
         var contexts = Contexts.NONE.with(PROD).with(DEV).using("prod");

@@ -1,11 +1,13 @@
 package io.takhin.common.config;
 
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.takhin.common.error.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,7 +96,16 @@ public final class YamlFile {
         }
     }
 
+    /** Throws if the current token is an alias, which Jackson would read as the name of its anchor. */
+    public static void refuseAlias(JsonParser parser) throws IOException {
+        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
+            throw new JsonParseException(
+                    parser, "aliases such as *" + parser.getText() + " are not supported: repeat the value");
+        }
+    }
+
     private static Node node(JsonParser parser) throws IOException {
+        refuseAlias(parser);
         int line = parser.currentTokenLocation().getLineNr();
         if (parser.currentToken() == JsonToken.START_OBJECT) {
             var entries = new LinkedHashMap<String, Node>();

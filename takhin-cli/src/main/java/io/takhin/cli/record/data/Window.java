@@ -3,6 +3,8 @@ package io.takhin.cli.record.data;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The part of an input that is in memory: at least one complete record, up to a limit. Used by one thread. */
 public final class Window {
@@ -16,6 +18,13 @@ public final class Window {
     private int limit;
     private long dropped;
     private boolean ended;
+
+    /** The last search that failed. It is resumed after {@link #fill}, so that a large record is scanned only once. */
+    private @Nullable Miss miss;
+
+    /** A sequence that begins nowhere from one offset of the input to another, exclusive. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Miss(byte[] wanted, long from, long until) {}
 
     /** Reads this input; records are limited to {@code bytesMax}. */
     public Window(InputStream in, int bytesMax) {
@@ -60,11 +69,15 @@ public final class Window {
 
     /** Index of a byte sequence, -1 if it is missing. */
     public int indexOf(byte[] wanted, int from) {
-        for (int i = from; i <= limit - wanted.length; i++) {
+        var last = miss;
+        boolean resumes = last != null && last.from == offsetOf(from) && Arrays.equals(last.wanted, wanted);
+        int i = resumes ? (int) (Objects.requireNonNull(last).until - dropped) : from;
+        for (; i <= limit - wanted.length; i++) {
             if (matches(wanted, i)) {
                 return i;
             }
         }
+        miss = new Miss(wanted, offsetOf(from), offsetOf(i));
         return -1;
     }
 
