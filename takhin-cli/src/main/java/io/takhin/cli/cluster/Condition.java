@@ -7,6 +7,7 @@ import io.takhin.common.admin.cluster.NodeInfo;
 import io.takhin.common.admin.stream.WatchUpdate;
 import io.takhin.common.admin.stream.WatchUpdate.TopicReadiness;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A condition of {@code wait}. */
@@ -32,13 +33,22 @@ sealed interface Condition {
     }
 
     /**
-     * The health problems that keep these conditions from holding. Differing listeners are not among them: the nodes
-     * differ throughout a rolling change of their listeners, and each step of such a change has to wait for the
-     * replicas.
+     * The reasons of the health that say nothing about replicas. They must not block a rolling restart, which is the
+     * remedy for several of them.
      */
+    Set<String> UNRELATED_TO_REPLICAS = Set.of(
+            "listener-mismatch",
+            "state-large",
+            "resources-low",
+            "backup-failing",
+            "not-compacted",
+            "replica-repaired",
+            "transaction-overdue");
+
+    /** The health problems that keep these conditions from holding. */
     private static List<Health.Reason> problems(WatchUpdate state) {
         return state.health().reasons().stream()
-                .filter(reason -> !reason.code().equals("listener-mismatch"))
+                .filter(reason -> !UNRELATED_TO_REPLICAS.contains(reason.code()))
                 .toList();
     }
 

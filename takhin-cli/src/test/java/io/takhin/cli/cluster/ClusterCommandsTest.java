@@ -201,6 +201,18 @@ class ClusterCommandsTest {
         assertEquals("topic=orders: topic orders: every partition has a leader\n", cli.out());
     }
 
+    @ParameterizedTest
+    @CsvSource({"state-large, OK", "backup-failing, OK", "replica-offline, DEADLINE", "node-down, DEADLINE"})
+    void waitsForReplicasOnlyWhileAReasonConcernsThem(String reason, ExitCode expected) {
+        // Given
+        var health = new Health(false, true, 1, 3, 3, List.of(new Health.Reason(reason, "a problem")), 2, List.of());
+        var cli = new CliRun(new FakeAdminClient()
+                .watchStreams(_ -> updates(update(cluster("1", true), health, List.of()))));
+
+        // Then
+        assertEquals(expected, cli.run("wait", "in-sync", "--timeout", "1s"), cli::err);
+    }
+
     @Test
     void namesTheLastStateItSawAtTheDeadline() {
         // Given

@@ -55,7 +55,8 @@ class ClientProbeIT {
         listener("misnamed", local, "localhost:PORT", tls + "ssl");
         var file = Files.writeString(directory.resolve("takhin.yaml"), config);
 
-        try (var node = ServeProcess.start(directory.resolve("data"), Map.of(), "--config", file.toString());
+        try (var node = ServeProcess.start(
+                        directory.resolve("data"), Map.of("container", "oci"), "--config", file.toString());
                 var client = node.client()) {
             // When
             var health = client.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT);

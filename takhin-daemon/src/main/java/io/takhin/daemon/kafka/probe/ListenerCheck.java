@@ -15,6 +15,8 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.util.List;
@@ -81,11 +83,12 @@ public record ListenerCheck(
     }
 
     /**
-     * Whether this looks like a container whose port is published as another port of its host's loopback address. That
-     * address does not exist in the container.
+     * Whether this is a container whose port is published as another port of its host's loopback address. That address
+     * does not exist in the container.
      */
     private boolean isPublishedPort() {
-        return listener.listen().isWildcard() && advertised.isLoopback() && advertised.port() != port;
+        boolean inContainer = System.getenv("container") != null || Files.exists(Path.of("/.dockerenv"));
+        return inContainer && listener.listen().isWildcard() && advertised.isLoopback() && advertised.port() != port;
     }
 
     private HostPort listenAddress() {
