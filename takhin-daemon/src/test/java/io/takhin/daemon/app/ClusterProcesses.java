@@ -89,7 +89,7 @@ final class ClusterProcesses implements AutoCloseable {
         nodes.kill(id);
     }
 
-    /** Ends a node in order, and waits until it has. */
+    /** Shuts a node down cleanly, and waits until it has exited. */
     void terminate(int id) throws InterruptedException {
         nodes.process(id).destroy();
         exit(id);

@@ -86,11 +86,11 @@ class WebUiIT {
         return tab;
     }
 
-    /** Waits until the page, which is at most seconds old, shows what a node says. */
+    /** Waits until the web UI, which is at most seconds old, shows what a node says. */
     private static void awaitEqual(Supplier<Stream<?>> said, Supplier<List<String>> shown) {
         Supplier<List<String>> expected = () -> said.get().map(String::valueOf).toList();
         try {
-            cluster.await("the page is current", () -> expected.get().equals(shown.get()));
+            cluster.await("the web UI is current", () -> expected.get().equals(shown.get()));
         } catch (AssertionError late) {
             assertEquals(expected.get(), shown.get());
             throw late;
@@ -285,7 +285,7 @@ class WebUiIT {
                       .filter(entry => entry.entryType === 'navigation' || entry.name.includes('/page/'))
                       .reduce((sum, entry) => sum + entry.encodedBodySize, 0)\
                     """).asLong();
-                assertTrue(bytes > 0 && bytes < BYTES_MAX, "the page has " + bytes + " bytes");
+                assertTrue(bytes > 0 && bytes < BYTES_MAX, "the web UI has " + bytes + " bytes");
                 System.out.printf("first paint after %.0f ms, %d bytes%n", paintMs, bytes);
                 var shift = tab.evaluate("""
                     (() => {

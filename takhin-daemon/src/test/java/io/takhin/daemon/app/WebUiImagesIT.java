@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes the pictures of the page in the documentation. The last hour in them is generated, all else is real. */
+/** Writes the pictures of the web UI in the documentation. The last hour in them is generated, all else is real. */
 @EnabledIfSystemProperty(named = "takhin.images", matches = "write")
 @EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
 @Tag("long")

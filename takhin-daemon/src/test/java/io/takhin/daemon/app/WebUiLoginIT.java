@@ -39,7 +39,7 @@ class WebUiLoginIT {
     /** Topics of one request. */
     private static final int BATCH = 2_500;
 
-    /** Remembers the token that the page sends. */
+    /** Remembers the token that the web UI sends. */
     private static final String LISTEN = """
         const send = fetch;
         window.token = '';
@@ -50,7 +50,7 @@ class WebUiLoginIT {
         0\
         """;
 
-    /** Where the token is besides the page's variable, or the URLs with it. */
+    /** Where the token is besides the web UI's variable, or the URLs with it. */
     private static final String LEAKS = """
         indexedDB.databases().then(databases => Object.entries({
           location: location.href,

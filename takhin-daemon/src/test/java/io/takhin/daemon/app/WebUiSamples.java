@@ -20,8 +20,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What the page has to show: topics, records, a consumer group with a member, and an open transaction. All that clients
- * can name has HTML in it, or is a word with a meaning in JavaScript. Everything stays as it is until the end.
+ * What the web UI has to show: topics, records, a consumer group with a member, and an open transaction. All that
+ * clients can name has HTML in it, or is a word with a meaning in JavaScript. Everything stays as it is until the end.
  */
 final class WebUiSamples implements AutoCloseable {
 

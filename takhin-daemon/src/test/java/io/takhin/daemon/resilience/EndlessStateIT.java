@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that create long-lived state without end don't end a node, and others are served all along. */
+/** Clients that create long-lived state without end don't crash a node, and others are served all along. */
 @Tag("long")
 class EndlessStateIT {
 

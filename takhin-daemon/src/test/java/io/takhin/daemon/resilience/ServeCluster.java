@@ -170,7 +170,7 @@ final class ServeCluster implements AutoCloseable {
         nodes.kill(id);
     }
 
-    /** Ends a node as its supervisor does; returns the exit code. */
+    /** Stops a node as its supervisor does; returns the exit code. */
     int terminate(int id) throws IOException, InterruptedException {
         signal(id, "TERM");
         if (!nodes.process(id).waitFor(90, TimeUnit.SECONDS)) {

@@ -1,4 +1,4 @@
-// For pictures of the page: replaces the history of a cluster that has just been started by that of a busy hour.
+// For pictures of the web UI: replaces the history of a cluster that has just been started by that of a busy hour.
 {
   const POINTS = 720;
   const INTERVAL_MS = 5000;

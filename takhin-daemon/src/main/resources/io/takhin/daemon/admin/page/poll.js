@@ -20,7 +20,7 @@ const KEPT_MAX = 50;
 const kept = new Map();
 
 /**
- * Whether there are data or problems of all readings. What follows them on the page waits for that, so that it does not
+ * Whether there are data or problems of all readings. What follows them in the view waits for that, so that it does not
  * move.
  */
 export const settled = (...readings) => readings.every(({ atMs, problem }) => atMs || problem);
