@@ -121,7 +121,8 @@ final class RestoreWarnings {
             return Optional.of(missed + "; " + String.join("; ", lost));
         }
         var reason = next.facts().reason().isEmpty() ? "" : " (" + next.facts().reason() + ")";
-        return records > 0 || (all && !next.metadata().equals(point.metadata()))
+        return records > 0
+                        || (all && chosen.toMs().isPresent() && !next.metadata().equals(point.metadata()))
                 ? Optional.of(missed + "; the next one has "
                         + (records > 0 ? Text.count(records, "more offset") : "other metadata") + ": --to " + time
                         + reason)
