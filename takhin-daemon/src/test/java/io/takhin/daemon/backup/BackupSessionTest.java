@@ -159,6 +159,24 @@ class BackupSessionTest {
     }
 
     @Test
+    void doesNotMixTheRecordsOfALogThatIsRecoveredWhileItIsCopied() throws IOException {
+        // Given
+        List.of("a", "b", "c").forEach(this::write);
+        var log = cluster.log("orders", 0);
+        var history = log.history;
+        cluster.batchesInObject = 1;
+        cluster.meanwhile = () -> {
+            if (store.keys("/records/").size() == 2 && log.history.equals(history)) {
+                cluster.recover(cluster.id("orders", 0), 1);
+                List.of("x", "y", "z").forEach(this::write);
+            }
+        };
+
+        // Then
+        assertEquals(List.of("a", "x", "y", "z"), values(point("d")));
+    }
+
+    @Test
     void beginsItsOwnTimelineIfACloneWritesWithAnotherKey() throws IOException {
         // Given
         point("real 1");

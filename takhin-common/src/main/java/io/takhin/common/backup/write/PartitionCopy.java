@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * that compaction may have removed a tombstone or an abort marker that applies to stored records. In both cases the
  * partition is copied again from its start.
  *
- * <p>Neither condition is required if this writer has already verified or begun the copy in the partition's current
- * data group, and the copy was either begun for this cut or was up to date less than half of
- * {@code delete.retention.ms} ago. The log then can't have diverged, and compaction can't have removed a tombstone that
- * the copy needs.
+ * <p>Gaps and a missing checksum are accepted if this writer has already verified or begun the copy in the partition's
+ * current data group, and the copy was either begun for this cut or was up to date less than half of
+ * {@code delete.retention.ms} ago. Compaction then can't have removed a tombstone that the copy needs. If the next cut
+ * shows another data group, the log may have been replaced during those reads, and the copy is discarded.
  *
  * <p>If a read has gaps, compaction may have removed records in favor of newer ones that lie beyond the cut. The copy
  * would have neither value of such a key. It is then not valid for this cut, but becomes valid once it has been
@@ -49,6 +49,10 @@ final class PartitionCopy {
     private boolean begunForThisCut;
     private boolean read;
     private boolean holes;
+
+    /** Whether the copy was extended for this cut without a checksum that shows that the log continues it. */
+    private boolean unproven;
+
     private @Nullable String problem;
 
     PartitionCopy(PartitionId id, StoredPartition stored) {
@@ -73,6 +77,8 @@ final class PartitionCopy {
      * @param nanos when the cut began, on the monotonic clock
      */
     void aim(Cut.Extent extent, long nanos) {
+        boolean mayBeMixed = unproven && extent.dataGroup() != target.dataGroup();
+        unproven = false;
         target = extent;
         cutNanos = nanos;
         read = false;
@@ -81,7 +87,7 @@ final class PartitionCopy {
         begunForThisCut = false;
         boolean lostRecords = stored.end() > extent.end() || stored.start() > extent.start();
         stored = stored.from(extent.start());
-        if (lostRecords || stored.start() == stored.end()) {
+        if (lostRecords || mayBeMixed || stored.start() == stored.end()) {
             restart();
         }
         reached();
@@ -148,16 +154,18 @@ final class PartitionCopy {
         read = true;
         boolean continues =
                 !result.holes() && stored.tail() != null && stored.tail().equals(result.previous());
-        if (!continues && !isFollowed(context.nanos().getAsLong())) {
-            // Neither batch was rewritten by compaction, so another checksum proves that the log has other records.
-            if (result.previous() != null
-                    && stored.tail() != null
-                    && !stored.tail().equals(result.previous())) {
-                context.gaps().rolledBack(id.topicId());
-            }
+        // Neither batch was rewritten by compaction, so another checksum proves that the log has other records.
+        boolean diverged = result.previous() != null
+                && stored.tail() != null
+                && !stored.tail().equals(result.previous());
+        if (diverged) {
+            context.gaps().rolledBack(id.topicId());
+        }
+        if (diverged || (!continues && !isFollowed(context.nanos().getAsLong()))) {
             restart();
             return;
         }
+        unproven |= !continues && stored.end() > stored.start();
         verifiedGroup = target.dataGroup();
         holes |= result.holes();
         var objects = new ArrayList<>(stored.objects());
