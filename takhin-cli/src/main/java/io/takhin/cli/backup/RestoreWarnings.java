@@ -41,6 +41,8 @@ final class RestoreWarnings {
                 warnings.add("the newest restore point is that of " + time + "; the backup has nothing of the "
                         + ShortNumbers.span(toMs - point.key().timeMs()) + " from then until " + Text.time(toMs));
             }
+        } else {
+            lossAfter(chosen, point).ifPresent(loss -> warnings.add("this restore point is complete, but " + loss));
         }
         chosen.timeline().points().stream()
                 .takeWhile(key -> !key.equals(point.key()))

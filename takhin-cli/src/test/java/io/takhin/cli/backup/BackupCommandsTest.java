@@ -153,8 +153,10 @@ class BackupCommandsTest {
         // Then
         assertEquals(ExitCode.BAD_DATA, run("restore-topic", "orders"), cli::err);
         assertTrue(cli.err().contains("--to 2026-01-31T11:01:00"), cli.err());
-        assertEquals(ExitCode.OK, restore("--dry-run", "--to", "2026-01-31T11:01:30Z"));
-        assertTrue(cli.err().contains(emptied ? "is damaged" : "are missing"), cli.err());
+        for (var time : List.of("2026-01-31T11:01:00Z", "2026-01-31T11:01:30Z")) {
+            assertEquals(ExitCode.OK, restore("--dry-run", "--to", time));
+            assertTrue(cli.err().contains(emptied ? "is damaged" : "are missing"), cli.err());
+        }
     }
 
     @Test

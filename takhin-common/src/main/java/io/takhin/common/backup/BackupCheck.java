@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -37,8 +36,10 @@ public final class BackupCheck implements BackupReader.Visitor {
     private final Set<ManifestKey> broken = new HashSet<>();
     private final Set<ManifestKey> lost = new HashSet<>();
 
-    /** The oldest restore point that is verified and subject to expiry. Later ones can't have expired. */
-    private final Optional<ManifestKey> oldest;
+    private final List<ManifestKey> points;
+
+    /** The writers that another timeline descends from. Their restore points are kept while later ones expire. */
+    private final Set<String> shared;
 
     private @Nullable RestorePoint previous;
     private long objects;
@@ -73,11 +74,11 @@ public final class BackupCheck implements BackupReader.Visitor {
         this.reader = reader;
         this.wanted = Set.copyOf(points);
         this.progress = progress;
+        this.points = points;
         var own = reader.catalog()
                 .ancestry(points.stream().map(ManifestKey::writer).collect(Collectors.toSet()));
-        var expiring = reader.catalog().withoutShared(own, own);
-        this.oldest =
-                points.stream().filter(key -> expiring.contains(key.writer())).findFirst();
+        this.shared = new HashSet<>(own);
+        shared.removeAll(reader.catalog().withoutShared(own, own));
     }
 
     /**
@@ -97,7 +98,7 @@ public final class BackupCheck implements BackupReader.Visitor {
                         .filter(key -> key.sequence() <= lastOfChain.getOrDefault(key.chainPrefix(), -1L))
                         .toList(),
                 check);
-        return check.result(points);
+        return check.result();
     }
 
     /** Reads all objects of one manifest, and returns the partitions with damage. */
@@ -107,7 +108,7 @@ public final class BackupCheck implements BackupReader.Visitor {
         return check.damaged.keySet().stream().map(Named::partition).collect(Collectors.toSet());
     }
 
-    private Result result(List<ManifestKey> points) throws IOException {
+    private Result result() throws IOException {
         var remaining = broken.isEmpty()
                 ? wanted
                 : Set.copyOf(Catalog.read(reader.store(), reader.catalog().clusterId())
@@ -167,8 +168,10 @@ public final class BackupCheck implements BackupReader.Visitor {
     /** Whether the store lacks a restore point that can't have expired, because an older chain is still there. */
     private boolean isLost(ManifestKey key) {
         return !wanted.contains(key)
-                && oldest.filter(first -> ManifestKey.ORDER.compare(first, key) < 0 && !first.sharesChain(key))
-                        .isPresent();
+                && points.stream()
+                        .filter(point -> shared.contains(point.writer()) == shared.contains(key.writer()))
+                        .limit(1)
+                        .anyMatch(first -> ManifestKey.ORDER.compare(first, key) < 0 && !first.sharesChain(key));
     }
 
     private void read(RestorePoint point) throws IOException {

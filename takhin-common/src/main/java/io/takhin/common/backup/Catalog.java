@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -110,15 +111,17 @@ public record Catalog(
     }
 
     /**
-     * The writers among {@code candidates} that no timeline of another cluster descends from.
+     * The writers among {@code candidates} that no other cluster descends from. Such a cluster has manifests, or has
+     * begun after the newest own writer.
      *
      * @param own all writers of the cluster that the candidates belong to
      */
     public Set<String> withoutShared(Set<String> candidates, Set<String> own) {
         var rest = new HashSet<>(candidates);
-        timelines().stream()
-                .filter(timeline -> !own.contains(timeline.id()))
-                .forEach(other -> rest.removeAll(other.writers()));
+        var others = new HashSet<String>(own.isEmpty() ? Set.of() : writers().tailSet(Collections.max(own), false));
+        manifests.forEach(key -> others.add(key.writer()));
+        others.removeAll(own);
+        rest.removeAll(ancestry(others));
         return rest;
     }
 

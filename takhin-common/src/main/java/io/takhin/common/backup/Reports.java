@@ -18,18 +18,16 @@ import java.util.stream.Stream;
 /**
  * The control objects of a {@link FullCopy}: the markers of its writers, and what others have left there for the
  * cluster, which they may not be able to reach. {@code takhin backup verify} reports successful rehearsals and damaged
- * objects, and a writer that begins in another full copy marks its predecessor as superseded.
+ * objects, and a new writer marks its predecessor as superseded.
  *
  * @param writers the ids of all writers with a marker
- * @param superseded the ids of those from which a writer in another full copy descends
  * @param rehearsalsMs the times of successful rehearsals in ascending order, in ms since the epoch
  * @param damageReports the keys of reports about damaged objects
  */
-public record Reports(
-        Set<String> writers, Set<String> superseded, List<Long> rehearsalsMs, List<String> damageReports) {
+public record Reports(Set<String> writers, List<Long> rehearsalsMs, List<String> damageReports) {
 
     /** No control objects. */
-    public static final Reports NONE = new Reports(Set.of(), Set.of(), List.of(), List.of());
+    public static final Reports NONE = new Reports(Set.of(), List.of(), List.of());
 
     private static final String REHEARSED = "rehearsed-";
     private static final String DAMAGED = "damaged-objects";
@@ -46,15 +44,11 @@ public record Reports(
                 object -> names.add(object.key().substring(copy.control().length())));
         return new Reports(
                 names.stream().filter(WriterMarker::isId).collect(Collectors.toSet()),
-                after(SUPERSEDED, WriterMarker.ID_PATTERN, names).collect(Collectors.toSet()),
-                after(REHEARSED, "\\d{13}", names).map(Long::valueOf).toList(),
+                names.stream()
+                        .filter(name -> name.matches(REHEARSED + "\\d{13}"))
+                        .map(name -> Long.valueOf(name.substring(REHEARSED.length())))
+                        .toList(),
                 names.contains(DAMAGED) ? List.of(copy.control() + DAMAGED) : List.of());
-    }
-
-    private static Stream<String> after(String prefix, String pattern, Set<String> names) {
-        return names.stream()
-                .filter(name -> name.matches(prefix + pattern))
-                .map(name -> name.substring(prefix.length()));
     }
 
     /** The time of the last rehearsal that is not in the future, in ms since the epoch; 0 if there was none. */
@@ -74,17 +68,27 @@ public record Reports(
 
     /** The same without reports of damage. */
     public Reports withoutDamage() {
-        return new Reports(writers, superseded, rehearsalsMs, List.of());
+        return new Reports(writers, rehearsalsMs, List.of());
     }
 
     private static String rehearsal(FullCopy copy, long ms) {
         return copy.control() + REHEARSED + String.format(Locale.ROOT, "%013d", ms);
     }
 
-    /** Tells a writer of a full copy, in case it is still running, that a descendant writes to another copy. */
+    /** Tells a writer of a full copy, in case it is still running, that it has a descendant. */
     public static void putSuperseded(ObjectStore store, FullCopy copy, String writer) throws IOException {
         new BackupStore(store, copy, Optional.empty())
-                .put(copy.control() + SUPERSEDED + writer, ByteBuffer.allocate(0), Optional.empty());
+                .put(supersededKey(copy, writer), ByteBuffer.allocate(0), Optional.empty());
+    }
+
+    /** The key of the object that marks a writer as superseded. */
+    public static String supersededKey(FullCopy copy, String writer) {
+        return copy.control() + SUPERSEDED + writer;
+    }
+
+    /** Whether a writer has a descendant. This reads one object. */
+    public static boolean isSuperseded(BackupStore store, String writer) throws IOException {
+        return exists(store, supersededKey(store.copy(), writer));
     }
 
     /** Records a successful rehearsal, at a time in ms since the epoch. */
@@ -102,8 +106,12 @@ public record Reports(
 
     /** Whether there is a report of damage. This reads one object, which costs much less than a listing. */
     public static boolean hasDamage(BackupStore store) throws IOException {
+        return exists(store, store.copy().control() + DAMAGED);
+    }
+
+    private static boolean exists(BackupStore store, String key) throws IOException {
         try {
-            store.store().get(store.copy().control() + DAMAGED);
+            store.store().get(key);
             return true;
         } catch (NoSuchFileException e) {
             return false;

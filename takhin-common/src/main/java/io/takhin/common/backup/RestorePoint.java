@@ -31,12 +31,12 @@ public record RestorePoint(
         gaps = List.copyOf(gaps);
     }
 
-    /** The restore point before in the same full copy, as its writer knew it. The store may no longer have it. */
+    /** The restore point before, as its writer knew it. The store may no longer have it. */
     public Optional<ManifestKey> previous() {
-        var prefix = key.copy().manifests();
         return Optional.ofNullable(facts.previous)
-                .filter(name -> name.startsWith(prefix))
-                .flatMap(name -> ManifestKey.parse(key.copy(), name.substring(prefix.length())));
+                .map(name -> name.split("/", -1))
+                .flatMap(parts ->
+                        FullCopy.parse(parts[0]).flatMap(copy -> ManifestKey.parse(copy, parts[parts.length - 1])));
     }
 
     /**
@@ -47,7 +47,7 @@ public record RestorePoint(
      * @param nextProducerId the first producer id that the cluster had not allocated
      * @param reason why it was made out of turn, such as "before deleting topic orders"; otherwise empty
      * @param unfinished why it is not complete, a line for each of the first partitions; empty if it is
-     * @param previous the key of the restore point before in the same full copy; null for the first
+     * @param previous the key of the restore point before; null for the first
      */
     public record Facts(
             long startedMs,

@@ -3,7 +3,6 @@ package io.takhin.daemon.backup;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.DamagedObjectException;
-import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
@@ -52,15 +51,14 @@ record Ancestry(Set<String> writers) {
     }
 
     /**
-     * Marks the newest writer that the store knows as superseded, if it wrote to another full copy than the new one. If
-     * this cluster is a clone, that writer is still running in the original, and would not see the new marker.
+     * Marks the newest writer that the store knows as superseded. If this cluster is a clone, that writer is still
+     * running in the original, and has to begin its own timeline.
      */
-    void supersede(ObjectStore store, Catalog catalog, FullCopy continuedIn) throws IOException {
+    void supersede(ObjectStore store, Catalog catalog) throws IOException {
         var last =
                 catalog.writers().reversed().stream().filter(writers::contains).findFirst();
         for (var copy : catalog.copies().entrySet()) {
-            if (last.filter(copy.getValue()::contains).isPresent()
-                    && !copy.getKey().equals(continuedIn)) {
+            if (last.filter(copy.getValue()::contains).isPresent()) {
                 Reports.putSuperseded(store, copy.getKey(), last.orElseThrow());
             }
         }

@@ -57,7 +57,13 @@ final class BackupSession {
     private static final int EXPIRIES = 24;
 
     private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
-    private static final int EXPIRY_DELAY_INTERVALS = 3;
+
+    /**
+     * If this cluster is a clone, the original needs time to {@link #probe}, which it does every five seconds, and to
+     * store the marker that protects their common past.
+     */
+    private static final Duration FIRST_EXPIRY_DELAY = Duration.ofSeconds(20);
+
     private static final int CHECK_INTERVALS_MIN = 10;
     private static final Duration CHECK_INTERVAL_MAX = Duration.ofHours(6);
     private static final int GAPS_SHOWN = 10;
@@ -76,7 +82,7 @@ final class BackupSession {
     private volatile long checkedMs;
     private volatile long checkNanos;
     private long expiryNanos;
-    private boolean hasExpired;
+    private final long firstExpiryNanos;
 
     /** The cluster, as its metadata leader sees it. */
     interface Cluster extends ClusterSource {
@@ -132,7 +138,7 @@ final class BackupSession {
         var earlier =
                 registered.stream().filter(other -> !other.equals(id)).sorted().toList();
         store.putMarker(new WriterMarker(Manifest.VERSION, id, earlier, settings.origin, true));
-        ancestry.supersede(settings.store, catalog, copy);
+        ancestry.supersede(settings.store, catalog);
         if (start.progress().isEmpty()) {
             LOG.atInfo().addKeyValue("directory", copy.prefix()).log("the backup begins a full copy");
         }
@@ -151,10 +157,8 @@ final class BackupSession {
                         settings.gaps,
                         this::readReports));
         this.checkNanos = settings.nanos.getAsLong();
-        // If this cluster is a clone, the original gets time to notice, and to begin the timeline that protects its
-        // past.
-        this.expiryNanos = checkNanos
-                + settings.interval.multipliedBy(EXPIRY_DELAY_INTERVALS).toNanos();
+        this.firstExpiryNanos = checkNanos + FIRST_EXPIRY_DELAY.toNanos();
+        this.expiryNanos = firstExpiryNanos;
     }
 
     private BackupReader reader(Catalog catalog) {
@@ -178,7 +182,8 @@ final class BackupSession {
     }
 
     /**
-     * Ends the session and throws if its marker is missing or damaged in the store, or a newer writer has registered.
+     * Ends the session and throws if its marker is missing or damaged in the store, or a newer writer has begun, in
+     * this cluster or a clone.
      */
     void probe() throws IOException {
         requireMarker();
@@ -194,6 +199,10 @@ final class BackupSession {
         } catch (DamagedObjectException e) {
             throw end("the store has lost objects of the backup; they are stored again");
         }
+        if (Reports.isSuperseded(store, id)) {
+            // Further manifests of this writer would count as the past of the clone, and be hidden by its own.
+            throw end("another cluster with the same id writes to the backup; a new timeline begins");
+        }
     }
 
     private void readReports() throws IOException {
@@ -201,10 +210,6 @@ final class BackupSession {
         reports = Reports.list(settings.store, store.copy());
         if (!ancestry.writers().containsAll(reports.writers())) {
             throw end("another cluster with the same id writes to the backup; a new full copy begins");
-        }
-        if (reports.superseded().contains(id)) {
-            // Further manifests of this writer would count as the past of the clone, and be hidden by its own.
-            throw end("another cluster with the same id writes to the backup; a new timeline begins");
         }
     }
 
@@ -257,8 +262,9 @@ final class BackupSession {
      *
      * <p>A check lists the objects of each partition. The next check therefore follows after one backup interval per
      * partition, which limits the requests that checks add to an idle backup. The pause is at least
-     * {@link #CHECK_INTERVALS_MIN} intervals, and exactly that before the first expiry, while a repair is pending or
-     * another cluster is writing to the backup. It never exceeds {@link #CHECK_INTERVAL_MAX}.
+     * {@link #CHECK_INTERVALS_MIN} intervals, and exactly that while a repair is pending or another cluster is writing
+     * to the backup. It never exceeds {@link #CHECK_INTERVAL_MAX}. A session checks once more when its first expiry is
+     * due.
      */
     void maintain() throws IOException {
         var point = writer.newest().orElseThrow();
@@ -274,17 +280,18 @@ final class BackupSession {
             if (settings.nanos.getAsLong() - expiryNanos >= 0) {
                 new Expiry(reader, reader.catalog().withoutShared(ancestry.writers(), own), store.copy())
                         .run(settings.retention, settings.interval);
-                hasExpired = true;
+
                 expiryNanos = settings.nanos.getAsLong() + expiryInterval().toNanos();
             }
         }
         reports = reports.withoutDamage();
         settings.store.delete(reported.handled(store.copy(), settings.clock.millis()));
-        long intervals = othersActive || repairs.isPending() || !hasExpired
-                ? 0
-                : point.partitions().size();
+        long intervals =
+                othersActive || repairs.isPending() ? 0 : point.partitions().size();
         var pause = settings.interval.multipliedBy(Math.max(CHECK_INTERVALS_MIN, intervals));
-        checkNanos = settings.nanos.getAsLong() + Math.min(pause.toNanos(), CHECK_INTERVAL_MAX.toNanos());
+        checkNanos = expiryNanos == firstExpiryNanos && !repairs.isPending()
+                ? firstExpiryNanos
+                : settings.nanos.getAsLong() + Math.min(pause.toNanos(), CHECK_INTERVAL_MAX.toNanos());
     }
 
     private Duration expiryInterval() {

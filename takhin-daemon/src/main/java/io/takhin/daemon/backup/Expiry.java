@@ -5,6 +5,7 @@ import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.DamagedObjectException;
 import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.ManifestKey;
+import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.model.PartitionId;
@@ -13,12 +14,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -177,14 +180,17 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
      */
     private void deleteWriters(String oldest) throws IOException {
         for (var copy : reader.catalog().copies().entrySet()) {
-            var gone = copy.getValue().stream()
-                    .filter(writer -> own.contains(writer) && writer.compareTo(oldest) < 0)
-                    .toList();
-            if (!own.containsAll(copy.getValue()) || gone.isEmpty()) {
-                // If a clone of the cluster has written to this copy, the markers are kept, because they show where its
-                // timeline has branched off.
+            // The marker of a clone remains when its manifests are deleted by hand.
+            Predicate<String> abandoned = writer -> writer.compareTo(oldest) < 0
+                    && reader.catalog().of(Set.of(writer)).isEmpty();
+            if (Collections.disjoint(own, copy.getValue())
+                    || !copy.getValue().stream().allMatch(abandoned.or(own::contains))) {
+                // The markers are kept, because they show where another timeline has branched off.
                 continue;
             }
+            var gone = copy.getValue().stream()
+                    .filter(writer -> writer.compareTo(oldest) < 0)
+                    .toList();
             var keys = new ArrayList<String>();
             if (gone.size() == copy.getValue().size() && !copy.getKey().equals(current)) {
                 for (var topic : reader.store().directories(copy.getKey().records())) {
@@ -197,7 +203,9 @@ record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
                 // cluster's.
                 keys.sort(Comparator.reverseOrder());
             } else {
-                gone.forEach(writer -> keys.add(copy.getKey().control() + writer));
+                gone.forEach(writer -> keys.addAll(List.of(
+                        Reports.supersededKey(copy.getKey(), writer),
+                        copy.getKey().control() + writer)));
             }
             reader.store().delete(keys);
         }

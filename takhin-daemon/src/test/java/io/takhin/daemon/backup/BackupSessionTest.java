@@ -183,7 +183,8 @@ class BackupSessionTest {
         cluster.copy().session(store, Optional.of(NEW), new GapLog()).storeRestorePoint("");
 
         // When
-        assertThrows(IOException.class, () -> point("real 2"));
+        write("real 2");
+        assertThrows(IOException.class, session::probe);
         restart();
         var point = point("real 3");
 
@@ -211,6 +212,8 @@ class BackupSessionTest {
         cloned.maintain();
         assertThrows(IOException.class, () -> point("c"));
         restart();
+        clone.elapsedMs += 60_000;
+        cloned.maintain();
         for (int minute = 0; minute < 90; minute++) {
             point("d");
             session.maintain();
@@ -231,21 +234,52 @@ class BackupSessionTest {
         }
     }
 
-    @Test
-    void aVerificationNoticesRestorePointsThatAreLostBetweenOthers() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"restart", "key", "clone"})
+    void aVerificationNoticesRestorePointsThatAreLostBetweenOthers(String then) throws IOException {
         // Given
         point("a");
         restart();
         var lost = point("b").key();
-        restart();
+        session = cluster.session(store, Optional.of(NEW).filter(_ -> then.equals("key")), gaps);
         point("c");
-        assertEquals(List.of(), verify().broken());
+        if (then.equals("clone")) {
+            cluster.copy().session(store, Optional.empty(), new GapLog()).storeRestorePoint("");
+            restart();
+            point("d");
+        }
+        assertEquals(List.of(), brokenInNewestTimeline());
 
         // When
         store.lose(List.of(lost.key()));
 
         // Then
-        assertEquals(List.of(lost), verify().broken());
+        assertEquals(List.of(lost), brokenInNewestTimeline());
+    }
+
+    private List<ManifestKey> brokenInNewestTimeline() throws IOException {
+        var reader = reader(NEW);
+        return BackupCheck.run(reader, reader.catalog().timelines().getFirst().points(), _ -> {})
+                .broken();
+    }
+
+    @Test
+    void deletesTheCommonPastOnceTheManifestsOfACloneAreDeleted() throws IOException {
+        // Given
+        var common = point("a").key().copy();
+        var cloned =
+                cluster.copy().session(store, Optional.empty(), new GapLog()).storeRestorePoint("");
+        restart();
+
+        // When
+        store.lose(List.of(cloned.key().key()));
+        for (int minute = 0; minute < 70; minute++) {
+            point("b");
+            session.maintain();
+        }
+
+        // Then
+        assertEquals(List.of(), store.keys(common.prefix()));
     }
 
     @Test

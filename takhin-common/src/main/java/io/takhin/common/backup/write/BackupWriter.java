@@ -2,6 +2,7 @@ package io.takhin.common.backup.write;
 
 import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.Gap;
+import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.StoredPartition;
 import io.takhin.common.backup.Tasks;
@@ -330,7 +331,7 @@ public final class BackupWriter {
                 made.nextProducerId(),
                 reason,
                 unfinished,
-                last == null ? null : last.key().key());
+                gaps.last().map(ManifestKey::key).orElse(null));
         var point = chain.append(
                 current.timeMs, complete, key -> new RestorePoint(key, facts, made.metadata(), partitions, known));
         manifestNanos = options.nanos.getAsLong();

@@ -43,15 +43,20 @@ public final class GapLog {
      */
     private @Nullable RestorePoint baseline;
 
-    /** The time of the last restore point if it is unreadable, otherwise 0. */
-    private long unreadableMs;
+    /** The name of the last restore point, even if it is unreadable; null if there is none. */
+    private @Nullable ManifestKey lastKey;
 
     /** Sets the cluster's last restore point when a writer begins, with its content if that could be read. */
     public synchronized void continueAfter(ManifestKey key, Optional<RestorePoint> point) {
         if (baseline == null || ManifestKey.ORDER.compare(baseline.key(), key) < 0) {
             baseline = point.orElse(null);
-            unreadableMs = key.timeMs();
+            lastKey = key;
         }
+    }
+
+    /** The cluster's last restore point, in any full copy. */
+    synchronized Optional<ManifestKey> last() {
+        return Optional.ofNullable(lastKey);
     }
 
     /** Notes that the log of a partition has lost records that were stored. */
@@ -91,7 +96,7 @@ public final class GapLog {
         if (baseline != null) {
             return after(baseline, cut, timeMs);
         }
-        return unreadableMs == 0 ? List.of() : List.of(new Gap("", unreadableMs, timeMs, 0, Gap.Cause.UNKNOWN));
+        return lastKey == null ? List.of() : List.of(new Gap("", lastKey.timeMs(), timeMs, 0, Gap.Cause.UNKNOWN));
     }
 
     private List<Gap> after(RestorePoint last, Cut cut, long timeMs) {
@@ -152,6 +157,7 @@ public final class GapLog {
     /** Forgets what a new restore point has recorded. */
     synchronized void recorded(RestorePoint point) {
         baseline = point;
+        lastKey = point.key();
         rolledBack.clear();
         seen.clear();
         covered.keySet().retainAll(point.metadata().names().keySet());
