@@ -128,8 +128,11 @@ public record TopicTrimCommand(Clients clients) implements Command {
     }
 
     private static List<Block> layout(TopicTrim.Reply reply, boolean wide) {
+        boolean failed = reply.partitions().stream().anyMatch(trimmed -> trimmed.error() != null);
         var line = reply.change() == Change.UNCHANGED
-                ? "unchanged: topic " + reply.name() + " has no records before that offset"
+                ? failed
+                        ? "no deletion in topic " + reply.name() + " was confirmed"
+                        : "unchanged: topic " + reply.name() + " has no records before that offset"
                 : DryRun.verb(reply.dryRun(), "deleted", "delete") + " " + Text.count(records(reply), "record")
                         + " of topic " + reply.name();
         return List.of(new Block.Line(line), TABLE.grid(reply.partitions(), wide));

@@ -58,6 +58,22 @@ class TopicTrimTest {
     }
 
     @Test
+    void doesNotSayThatThereWasNothingToDeleteIfAllRequestsFailed() {
+        // Given
+        var client = client().fail(AdminMethods.TOPIC_TRIM, AdminError.of(ErrorCode.NO_LEADER, "no leader"));
+        var cli = new CliRun(client).onTerminal().in("y\n").env("NO_COLOR", "1");
+
+        // When
+        var code = cli.run("topic", "trim", "orders", "--to", "end");
+
+        // Then
+        assertEquals(ExitCode.NO_LEADER, code, cli.err());
+        assertEquals(
+                "no deletion in topic orders was confirmed",
+                cli.out().lines().findFirst().orElseThrow());
+    }
+
+    @Test
     void reportsAPartitionWhoseRequestFailed() {
         // Given
         var client = client().answer(AdminMethods.TOPIC_TRIM, trimmed(0, 100, 1500))
