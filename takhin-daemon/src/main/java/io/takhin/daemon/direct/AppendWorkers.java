@@ -27,6 +27,7 @@ final class AppendWorkers {
 
     private final List<AppendWorker> workers = new CopyOnWriteArrayList<>();
     private final ProducerMemory memory;
+    private final SnapshotWriter snapshots;
     private final BytePool queued;
 
     AppendWorkers(
@@ -36,9 +37,10 @@ final class AppendWorkers {
             FreeSpaceGuard space,
             FlushMode flushing) {
         this.memory = new ProducerMemory(ports.producerState(), this::images);
+        this.snapshots = new SnapshotWriter(ports, this::images);
         this.queued = new BytePool("append-queue", settings.queues().appendBytesMax());
         for (int number = 0; number < settings.appendWorkers(); number++) {
-            var state = new WorkerState(ports, partitions, memory);
+            var state = new WorkerState(ports, partitions, memory, snapshots);
             workers.add(new AppendWorker(
                     number, state, settings.queues().appendsMax(), queued, space, ports.faults(), flushing));
         }
@@ -47,6 +49,10 @@ final class AppendWorkers {
     /** Sets the state of a partition before {@link #start}. */
     void restore(DirectPartition partition, PartitionState state) {
         workerOf(partition).state().restore(partition, state);
+    }
+
+    SnapshotWriter snapshots() {
+        return snapshots;
     }
 
     ProducerMemory memory() {

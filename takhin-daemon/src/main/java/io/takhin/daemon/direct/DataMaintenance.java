@@ -1,11 +1,9 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.core.replica.DataCommand;
-import io.takhin.daemon.core.replica.DataGroupImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +29,6 @@ final class DataMaintenance {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("takhin-maintenance-0").factory());
 
-    /** The images in the newest snapshot. */
-    private List<DataGroupImage> saved = List.of();
-
     DataMaintenance(DirectSettings settings, DirectPorts ports, AppendWorkers workers) {
         this.settings = settings;
         this.ports = ports;
@@ -42,7 +37,7 @@ final class DataMaintenance {
 
     /** Writes a snapshot at once, because the old one may describe records that the logs no longer have. */
     void start() {
-        snapshot();
+        workers.snapshots().write();
         every(CHECK_INTERVAL, "follow the metadata", this::followMetadata);
         every(
                 CHECK_INTERVAL,
@@ -50,7 +45,7 @@ final class DataMaintenance {
                 () -> workers.memory().eviction().ifPresent(workers::apply));
         every(settings.expiry().checkInterval(), "retention", this::retain);
         every(settings.expiry().checkInterval(), "forget producers", this::forget);
-        every(SNAPSHOT_INTERVAL, "snapshot", this::snapshot);
+        every(SNAPSHOT_INTERVAL, "snapshot", workers.snapshots()::write);
     }
 
     private void every(Duration interval, String name, Runnable task) {
@@ -105,19 +100,6 @@ final class DataMaintenance {
                                 .stream())
                 .findFirst()
                 .ifPresent(workers::apply);
-    }
-
-    /** Writes a snapshot if anything has changed. After a failure the previous one stays valid. */
-    void snapshot() {
-        var images = workers.images();
-        if (!images.equals(saved)) {
-            try {
-                ports.producers().write(images, ports.logs());
-                saved = images;
-            } catch (IOException e) {
-                LOG.atWarn().setCause(e).log("Could not write the snapshot of the producers");
-            }
-        }
     }
 
     /** Waits for the running task, without an interrupt, which would close files. False after the timeout. */

@@ -108,7 +108,7 @@ final class DirectThreads {
     }
 
     private void close() throws IOException {
-        maintenance.snapshot();
+        workers.snapshots().write();
         ports.logs().close();
         ports.commands().close();
         ports.store().close();

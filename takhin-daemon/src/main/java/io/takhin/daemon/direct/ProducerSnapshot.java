@@ -106,8 +106,8 @@ public record ProducerSnapshot(Path file) {
                 var known = saved.map(all -> all.getOrDefault(id, PartitionState.EMPTY))
                         .filter(state ->
                                 state.endOffset() >= log.startOffset() && state.endOffset() <= log.endOffset());
-                long from = known.isPresent()
-                        ? known.get().endOffset()
+                long from = saved.isPresent()
+                        ? known.map(PartitionState::endOffset).orElse(log.startOffset())
                         : log.offsetAt(new OffsetQuery.AtTime(nowMs - expiry.toMillis()))
                                 .offset();
                 producers = from < 0

@@ -38,9 +38,11 @@ final class WorkerState {
     private final DirectPorts ports;
     private final ServedPartitions partitions;
     private final ProducerMemory memory;
+    private final SnapshotWriter snapshots;
     private volatile DataGroupImage image;
 
-    WorkerState(DirectPorts ports, ServedPartitions partitions, ProducerMemory memory) {
+    WorkerState(DirectPorts ports, ServedPartitions partitions, ProducerMemory memory, SnapshotWriter snapshots) {
+        this.snapshots = snapshots;
         this.ports = ports;
         this.partitions = partitions;
         this.memory = memory;
@@ -106,7 +108,7 @@ final class WorkerState {
         if (!dryRun) {
             // After a power failure the log must not end before its start offset.
             partition.log().flush();
-            partition.log().trimTo(reply.value());
+            trimLog(partition, reply.value());
             image = applied.image();
             ports.logs().syncStartOffsets();
         }
@@ -133,9 +135,16 @@ final class WorkerState {
         return trimmed;
     }
 
-    private static void retain(DirectPartition partition, long startOffset) {
+    private void trimLog(DirectPartition partition, long startOffset) throws IOException {
+        if (startOffset > partition.log().startOffset()) {
+            snapshots.include(partition.id(), startOffset);
+        }
+        partition.log().trimTo(startOffset);
+    }
+
+    private void retain(DirectPartition partition, long startOffset) {
         try {
-            partition.log().trimTo(startOffset);
+            trimLog(partition, startOffset);
         } catch (IOException e) {
             LOG.atError()
                     .addKeyValue("partition", partition.id())

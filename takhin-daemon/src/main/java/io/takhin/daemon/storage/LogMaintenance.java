@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.LockUtils;
@@ -80,7 +81,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
         scheduler.every(IDLE_CHECK_INTERVAL, "release of idle segments", this::releaseIdle);
         scheduler.every(UNVERIFIED_MAX_AGE, "verification of new records", this::verifyNewRecords);
         scheduler.every(SCARCE_CHECK_INTERVAL, "release of segments while files are scarce", this::releaseIfScarce);
-        scheduler.every(FILE_CHECK_INTERVAL, "check of active segments", this::findDeletedFiles);
+        scheduler.every(FILE_CHECK_INTERVAL, "search for deleted segments", this::findDeletedFiles);
         cleaner.every(options.cleanerInterval(), "compaction", this::compact);
         if (options.scrubBytesPerSecond() > 0) {
             scheduler.every(Duration.ofSeconds(1), "verification", () -> scrubber.run(options.scrubBytesPerSecond()));
@@ -142,11 +143,15 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
 
     @Override
     public void damaged(PartitionId partition, IOException damage) {
+        damaged(
+                partition,
+                damage,
+                "stop the daemon and restore the file from a backup, or trim the topic past the damage");
+    }
+
+    private void damaged(PartitionId partition, IOException damage, String remedy) {
         if (!repairs.repairs(partition, damage)) {
-            damages.put(
-                    partition,
-                    damage.getMessage() + ". No other node has a copy: stop the daemon and restore the file from a"
-                            + " backup, or trim the topic past the damage");
+            damages.put(partition, damage.getMessage() + ". No other node has a copy: " + remedy);
         }
     }
 
@@ -160,16 +165,22 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
         return Map.copyOf(damages);
     }
 
-    /** Reports logs whose active segment was deleted. Appends to the open file would succeed, and be lost with it. */
+    /**
+     * Reports logs whose first or active segment was deleted. Reads and appends still succeed while the file is open,
+     * and after a restart a missing first segment would look like retention.
+     */
     void findDeletedFiles() {
-        forEachIdle(log -> {
-            var file = log.unified().activeSegment().log().file().toPath();
-            if (log.endOffset() > log.startOffset()
-                    && Files.notExists(file)
-                    && !log.changes().isDeleted()) {
-                damaged(log.id(), new IOException(file + " was deleted while the node was running"));
-            }
-        });
+        forEachIdle(log -> Stream.of(
+                        log.unified().logSegments().getFirst(), log.unified().activeSegment())
+                .map(segment -> segment.log().file().toPath())
+                .filter(file -> log.endOffset() > log.startOffset()
+                        && Files.notExists(file)
+                        && !log.changes().isDeleted())
+                .findFirst()
+                .ifPresent(file -> damaged(
+                        log.id(),
+                        new IOException(file + " was deleted while the node was running"),
+                        "save the topic with takhin backup create before the daemon stops and closes the file")));
     }
 
     /** Verifies this many bytes of the logs again. */

@@ -158,6 +158,7 @@ class StandaloneProducersTest {
         restart(Restart.CRASH);
 
         // Then
+        assertEquals(new Appended(1, 2, -1, 2, true), done(append(partition, 7, 0, 1)), "a retry is recognized");
         assertEquals(new Appended(2, 3, -1, 2, false), done(append(partition, 7, 0, 2)));
     }
 

@@ -17,6 +17,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScrubberTest {
 
@@ -65,18 +67,22 @@ class ScrubberTest {
         }
     }
 
-    @Test
-    void findsAnActiveSegmentThatWasDeleted() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void findsASegmentThatWasDeleted(boolean active) throws Exception {
         try (var store = new TestStore(directory.resolve("logs"))) {
             // Given
-            var topic = store.create("t", 1, Map.of());
-            TestStore.write(store.log(topic), batch("value"), AppendOrigin.CLIENT, 0);
+            var topic = store.create("t", 1, Map.of("internal.segment.bytes", "300"));
+            for (int n = 0; n < 9; n++) {
+                TestStore.write(store.log(topic), batch("value"), AppendOrigin.CLIENT, 0);
+            }
             var maintenance = store.store().maintenance();
             maintenance.findDeletedFiles();
             assertEquals(Map.of(), maintenance.damages());
 
             // When
-            Files.delete(store.segments(topic).getLast().log());
+            var segments = store.segments(topic);
+            Files.delete((active ? segments.getLast() : segments.getFirst()).log());
             maintenance.findDeletedFiles();
 
             // Then
