@@ -67,7 +67,7 @@ class TopicTrimTest {
         var code = cli.run("topic", "trim", "orders", "--to", "end");
 
         // Then
-        assertEquals(ExitCode.NO_LEADER, code, cli.err());
+        assertEquals(ExitCode.PARTIAL, code, cli.err());
         assertEquals(
                 "no deletion in topic orders was confirmed",
                 cli.out().lines().findFirst().orElseThrow());
