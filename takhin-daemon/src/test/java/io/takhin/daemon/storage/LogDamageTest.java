@@ -17,6 +17,7 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.PartitionLog;
@@ -401,6 +402,25 @@ class LogDamageTest {
             assertEquals(1, log.producers().getFirst().lastSequence(), "byte " + at);
             store.stop();
         }
+    }
+
+    @Test
+    void keepsOnlyTransactionalProducersInMemoryAfterACrash() throws Exception {
+        // Given
+        append(store.log(topic), TestStore.idempotent(6, 0, 0, "a"));
+        append(store.log(topic), TestStore.transactional(7, 0, "b"));
+        store.crash();
+
+        // When
+        store.reopen();
+
+        // Then
+        var log = opened();
+        assertEquals(
+                List.of(7L),
+                log.producers().stream().map(ActiveProducer::producerId).toList());
+        assertEquals(BATCHES + 1, log.lastStableOffset());
+        store.close();
     }
 
     @Test

@@ -41,15 +41,24 @@ final class ProducerStates extends ProducerStateManager {
 
     @Override
     public void update(ProducerAppendInfo appended) {
-        var entry = appended.toEntry();
-        // Markers have no batch in the entry, but the epoch of their coordinator.
-        boolean transactional = entry.currentTxnFirstOffset().isPresent()
-                || entry.coordinatorEpoch() >= 0
-                || entry.lastDataOffset() < 0
-                || !appended.startedTransactions().isEmpty();
-        if (transactional || lastEntry(appended.producerId()).isPresent()) {
+        if (isTransactional(appended.toEntry())
+                || !appended.startedTransactions().isEmpty()
+                || lastEntry(appended.producerId()).isPresent()) {
             super.update(appended);
         }
+    }
+
+    /** Kafka recovers a segment with a manager of its own, whose snapshot has every producer. */
+    @Override
+    public void loadProducerEntry(ProducerStateEntry entry) {
+        if (isTransactional(entry)) {
+            super.loadProducerEntry(entry);
+        }
+    }
+
+    /** Markers have no batch in the entry, but the epoch of their coordinator. */
+    private static boolean isTransactional(ProducerStateEntry entry) {
+        return entry.currentTxnFirstOffset().isPresent() || entry.coordinatorEpoch() >= 0 || entry.lastDataOffset() < 0;
     }
 
     @Override
