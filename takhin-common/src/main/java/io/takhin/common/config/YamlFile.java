@@ -24,6 +24,7 @@ public final class YamlFile {
 
     private static final int BYTES_MAX = 1 << 20;
     private static final int DEPTH_MAX = 8;
+    private static final String NOT_YAML = "the file must be YAML (key: value): Kafka's properties format is not read";
 
     /** A node of the document. */
     public sealed interface Node {
@@ -85,6 +86,11 @@ public final class YamlFile {
                 return nothing;
             }
             var node = node(parser);
+            // YAML reads lines of key=value as one scalar, and finds a syntax error after the next comment.
+            if (node instanceof Node.Scalar scalar && scalar.text().contains("=")) {
+                problem(node.line(), NOT_YAML);
+                return nothing;
+            }
             if (parser.nextToken() != null) {
                 problem(parser.currentTokenLocation().getLineNr(), "more than one document");
             }

@@ -510,6 +510,20 @@ class ConfigurationTest {
     }
 
     @Test
+    void saysThatAPropertiesFileOfKafkaIsNotRead() {
+        for (var text : List.of(
+                "node.id=1\nlog.dirs=/data\n",
+                "# The role\nprocess.roles=broker\n\n# Sockets\nlisteners=PLAINTEXT://:9092\n")) {
+            // When
+            var refused = assertThrows(TakhinException.class, () -> load(text));
+
+            // Then
+            var message = refused.error().message();
+            assertTrue(message.contains("must be YAML (key: value): Kafka's properties format is not read"), message);
+        }
+    }
+
+    @Test
     void keepsDevelopmentDataInTheUsersStateDirectory() {
         // When
         var home = ConfigLoader.load(new ConfigSources(null, true, Map.of(), Map.of("HOME", "/home/a")));
