@@ -219,16 +219,31 @@ class ConsumerGroupMethodsIT {
         setup.groups.add("g", List.of(), Map.of(FIRST, 4L));
 
         // When
-        var moved = seek("5000", List.of(), false);
+        var moved = seek("5000", List.of(0), false);
 
         // Then
         assertEquals(List.of(new ConsumerGroupSeek.Moved("t", 0, 4L, 10)), moved.partitions());
     }
 
     @Test
+    void alsoMovesThePartitionsWithoutACommittedOffsetThatCountTowardsTheLag() {
+        // Given
+        setup.groups.add("g", List.of(), Map.of(SECOND, 0L, GONE, 9L));
+
+        // When
+        var moved = seek("end", List.of(), false);
+
+        // Then
+        assertEquals(
+                List.of(new ConsumerGroupSeek.Moved("t", 0, null, 10), new ConsumerGroupSeek.Moved("t", 1, 0L, 0)),
+                moved.partitions());
+        assertEquals(10L, setup.groups.committed("g").get(FIRST));
+    }
+
+    @Test
     void changesNothingInADryRunOrIfTheOffsetsAreAlreadySet() {
         // Given
-        setup.groups.add("g", List.of(), Map.of(FIRST, 10L));
+        setup.groups.add("g", List.of(), Map.of(FIRST, 10L, SECOND, 0L));
 
         // When
         var dry = seek("start", List.of(), true);
@@ -238,7 +253,7 @@ class ConsumerGroupMethodsIT {
         assertEquals(Change.CHANGED, dry.change());
         assertTrue(dry.dryRun());
         assertEquals(Change.UNCHANGED, same.change());
-        assertEquals(Map.of(FIRST, 10L), setup.groups.committed("g"));
+        assertEquals(Map.of(FIRST, 10L, SECOND, 0L), setup.groups.committed("g"));
     }
 
     @Test

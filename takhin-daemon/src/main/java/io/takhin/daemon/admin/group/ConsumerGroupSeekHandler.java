@@ -199,10 +199,20 @@ public final class ConsumerGroupSeekHandler
 
     private List<NamedPartition> targets(ConsumerGroupSeek.Request request, Set<NamedPartition> known) {
         var requested = new HashSet<>(request.partitions());
-        var all = request.topics().isEmpty() ? List.copyOf(known) : groups.ofTopics(request.topics());
+        var all = !request.topics().isEmpty()
+                ? groups.ofTopics(request.topics())
+                : request.shiftBy() != null ? List.copyOf(known) : ofSameTopics(known);
         return all.stream()
                 .filter(target -> requested.isEmpty() || requested.contains(target.partition()))
                 .toList();
+    }
+
+    /** All partitions of the topics that still exist. Those without a committed offset count towards the lag, too. */
+    private List<NamedPartition> ofSameTopics(Set<NamedPartition> known) {
+        return groups.ofTopics(known.stream()
+                .filter(partition -> groups.partition(partition).isPresent())
+                .map(NamedPartition::topic)
+                .toList());
     }
 
     private static void requireAny(ConsumerGroupSeek.Request request, List<NamedPartition> targets) {

@@ -140,7 +140,11 @@ const MOVED = [
 /** How many offsets are read again, and how many are skipped. */
 function moves(partitions) {
   const sum = sign => partitions.reduce((all, { before, after }) => all + Math.max(0, sign * (after - (before ?? after))), 0);
-  return `The consumer group reads ${count(sum(-1), 'offset')} again, and skips ${sum(1)}.`;
+  const uncommitted = partitions.filter(({ before }) => before == null).length;
+  return (
+    `The consumer group reads ${count(sum(-1), 'offset')} again, and skips ${sum(1)}.` +
+    (uncommitted ? ` That does not include ${count(uncommitted, 'partition')} where it gets its first committed offset.` : '')
+  );
 }
 
 const MOVED_MAX = 100;
