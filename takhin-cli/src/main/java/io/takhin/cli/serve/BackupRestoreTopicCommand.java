@@ -152,9 +152,15 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                     .filter(_ -> keepsOffsets(invocation, client));
             var kept = new HashMap<>(configs);
             kept.putAll(KEPT);
-            exact.ifPresentOrElse(
-                    restore -> restore.begin(kept, true),
-                    () -> create(invocation, client, name, saved.partitions(), configs, Map.of(), true));
+            try {
+                exact.ifPresentOrElse(
+                        restore -> restore.begin(kept, true),
+                        () -> create(invocation, client, name, saved.partitions(), configs, Map.of(), true));
+            } catch (TakhinException e) {
+                throw e.error().code() == ErrorCode.CONFLICT
+                        ? e.withHint("choose another name with --as, or delete it first")
+                        : e;
+            }
 
             var read = new Verified(saved);
             var topics = Stream.of(
