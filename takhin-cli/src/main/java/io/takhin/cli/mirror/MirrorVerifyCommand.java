@@ -50,8 +50,8 @@ public record MirrorVerifyCommand(Clients clients) implements Command {
                 .details("Reads the offsets that both sides have, and compares keys, values, headers, timestamps,"
                         + " compression, producers and transaction markers. COMPACTED counts records that only"
                         + " one side still has, and that compaction may remove. Exits with 10 if there is a"
-                        + " difference, if a topic is not current, or, without TOPIC, if a matching topic is not"
-                        + " copied because its name is taken here. The mirror's rate limit does not apply;"
+                        + " difference, if a topic is not current, or, without TOPIC, if the mirror is not, since"
+                        + " a matching topic may then be missing. The mirror's rate limit does not apply;"
                         + " --timeout applies to each step of a few seconds.")
                 .arguments(MirrorOptions.MIRROR, TOPICS)
                 .exits(
@@ -116,6 +116,13 @@ public record MirrorVerifyCommand(Clients clients) implements Command {
                                         + Values.name(topic.state()))
                         .withHint("see takhin mirror status " + mirror.name());
             }
+        }
+        if (invocation.get(TOPICS).isEmpty() && mirror.state() != MirrorStatus.State.CURRENT) {
+            throw TakhinException.of(
+                            ErrorCode.CONDITION_FALSE,
+                            "the copied records are equal, but matching topics may be missing: the mirror was "
+                                    + Values.name(mirror.state()))
+                    .withHint("see takhin mirror status " + mirror.name());
         }
     }
 }

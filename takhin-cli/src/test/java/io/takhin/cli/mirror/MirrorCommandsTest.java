@@ -54,6 +54,32 @@ class MirrorCommandsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"mirror verify old, CONDITION_FALSE", "mirror verify old orders, OK"})
+    void verifiesAllTopicsOnlyIfTheMirrorCouldCreateThem(String line, ExitCode expected) {
+        // Given
+        var mirror = new MirrorStatus.Mirror(
+                "old",
+                List.of("kafka1:9092"),
+                "source",
+                new MirrorSettings(".*", ".*", 0, false, false, false),
+                State.FAILING,
+                0L,
+                List.of(new MirrorStatus.Topic("orders", 1, State.CURRENT, 0L, 0L, null)),
+                List.of(),
+                List.of(),
+                List.of("the last update failed: topic users: its configs can't be read"));
+        var cli = new CliRun(new FakeAdminClient()
+                .answer(MirrorMethods.STATUS, new MirrorStatus.Reply(List.of(mirror)))
+                .answer(MirrorMethods.VERIFY, new MirrorVerify.Reply("orders", 0, 0, 5, 5, 0, null, null)));
+
+        // When
+        var code = cli.run(line.split(" ", -1));
+
+        // Then
+        assertEquals(expected, code, cli.err());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "mirror status old, ,            found no topic",
         "mirror verify old, PAUSED,      may lack others: it was paused",

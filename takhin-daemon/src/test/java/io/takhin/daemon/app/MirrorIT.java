@@ -21,6 +21,7 @@ import io.takhin.common.admin.mirror.MirrorCheck;
 import io.takhin.common.admin.mirror.MirrorCreate;
 import io.takhin.common.admin.mirror.MirrorDelete;
 import io.takhin.common.admin.mirror.MirrorMethods;
+import io.takhin.common.admin.mirror.MirrorPromote;
 import io.takhin.common.admin.mirror.MirrorSettings;
 import io.takhin.common.admin.mirror.MirrorStatus.State;
 import io.takhin.common.admin.mirror.MirrorSync;
@@ -47,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -883,6 +885,112 @@ class MirrorIT {
         // Then
         assertEquals(List.of("topic m-dropped does not exist at the source, so its copy may be incomplete"), warnings);
         assertEquals(9, offsetHere("keeping", "m-kept").offset());
+    }
+
+    @Test
+    @Tag("extended")
+    void reportsTheGroupsOfATopicThatWasRecreatedAtTheSource() throws Exception {
+        // Given
+        for (var topic : List.of("m-stays", "m-replaced")) {
+            createTopic(there, topic, 1, Map.of());
+            fill(topic, 0, 10);
+            copy(topic);
+            commit(there, "earlier", topic, 5);
+        }
+        assertNull(sync("earlier").problem());
+
+        // When
+        there.deleteTopics(List.of("m-replaced")).all().get();
+        createTopic(there, "m-replaced", 1, Map.of());
+        fill("m-replaced", 0, 10);
+        commit(there, "later", "m-stays", 2);
+        commit(there, "later", "m-replaced", 2);
+        var problems = Stream.of("earlier", "later")
+                .map(group -> sync(group).problem())
+                .toList();
+        there.deleteConsumerGroups(List.of("earlier", "later")).all().get();
+        delete("m-replaced");
+
+        // Then
+        problems.forEach(problem -> assertEquals("it reads topic m-replaced, which is not being copied", problem));
+    }
+
+    @Test
+    @Tag("extended")
+    void warnsOfAGroupThatIsAheadHereUnlessItRunsHere() throws Exception {
+        // Given a consumer group that was tried here
+        for (var topic : List.of("m-source", "m-sink")) {
+            createTopic(there, topic, 1, Map.of());
+            fill(topic, 0, 10);
+            copy(topic);
+        }
+        commit(there, "rehearsed", "m-source", 5);
+        assertNull(sync("rehearsed").problem());
+        readHere("rehearsed", "m-source");
+
+        // When
+        var stopped = mirror.promote(false, "m-sink").warnings();
+
+        // Then
+        assertContains(stopped.toString(), "it would skip offsets 5 to ");
+
+        // When
+        try (var consumer =
+                MirrorRig.consumer(target.kafka(1), Map.of("group.id", "rehearsed", "group.protocol", "consumer"))) {
+            consumer.subscribe(List.of("m-source"));
+            target.await("an assignment", () -> {
+                var _ = consumer.poll(Duration.ofMillis(100));
+                return !consumer.assignment().isEmpty();
+            });
+            var running = mirror.promote(false, "m-source").warnings();
+
+            // Then
+            assertEquals(List.of(), running);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void findsThatACopyLacksPartitions() throws Exception {
+        // Given
+        var topic = "m-narrow";
+        createTopic(there, topic, 1, Map.of());
+        copy(topic);
+        pause(topic);
+        try {
+            // A promotion waits for an update that began before the pause.
+            mirror.call(MirrorMethods.PROMOTE, new MirrorPromote.Request(MirrorRig.NAME, List.of(topic), true, true));
+
+            // When
+            there.createPartitions(Map.of(topic, NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+
+            // Then
+            assertContains(String.valueOf(mirror.verify(topic, 0).difference()), "the source has 2 partitions");
+        } finally {
+            mirror.pause(false);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void refusesAPromotionWhileTheSourceHasRecordsAboveItsHighWatermark() throws Exception {
+        // Given
+        var other = new MirrorRig(target, "stalled");
+        try (var scripted = new ScriptedSource("stalled", 1, Map.of(), (_, _) -> new byte[0])) {
+            other.create(MirrorRig.plain(scripted.address()), ".*");
+            other.await("stalled", State.CURRENT);
+
+            // When
+            scripted.endAt(0, 5);
+
+            // Then
+            var refusal = assertThrows(TakhinException.class, () -> other.promote(false, "stalled"));
+            assertContains(refusal.getMessage(), "stalled-0 has offsets 0 to 4 at the source");
+        } finally {
+            other.deleteWithTopics();
+        }
     }
 
     @Test

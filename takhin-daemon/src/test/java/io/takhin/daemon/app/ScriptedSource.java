@@ -27,6 +27,10 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -44,6 +48,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
@@ -65,6 +70,8 @@ final class ScriptedSource implements AutoCloseable {
             7,
             ApiKeys.LIST_GROUPS,
             4,
+            ApiKeys.LIST_OFFSETS,
+            6,
             ApiKeys.OFFSET_FOR_LEADER_EPOCH,
             4);
 
@@ -76,6 +83,9 @@ final class ScriptedSource implements AutoCloseable {
     private final BiFunction<Integer, Long, byte[]> fetch;
 
     private final Map<String, Long> committed = new ConcurrentHashMap<>();
+
+    private volatile long highWatermark;
+    private volatile long logEnd;
 
     /** If set, it is sent instead of each response. */
     private volatile byte[] garbage;
@@ -97,6 +107,12 @@ final class ScriptedSource implements AutoCloseable {
     /** Sets the offset of a consumer group in partition 0. */
     void commit(String group, long offset) {
         committed.put(group, offset);
+    }
+
+    /** Sets what ListOffsets returns for partition 0. */
+    void endAt(long newHighWatermark, long newLogEnd) {
+        highWatermark = newHighWatermark;
+        logEnd = newLogEnd;
     }
 
     void answerWith(byte[] bytes) {
@@ -199,6 +215,15 @@ final class ScriptedSource implements AutoCloseable {
                                         })
                                         .toList())));
             }
+            case ListOffsetsRequestData wanted ->
+                new ListOffsetsResponseData()
+                        .setTopics(List.of(new ListOffsetsTopicResponse()
+                                .setName(topic)
+                                .setPartitions(List.of(new ListOffsetsPartitionResponse()
+                                        .setOffset(
+                                                wanted.replicaId() == ListOffsetsRequest.DEBUGGING_REPLICA_ID
+                                                        ? logEnd
+                                                        : highWatermark)))));
             case OffsetFetchRequestData wanted ->
                 new OffsetFetchResponseData()
                         .setTopics(List.of(new OffsetFetchResponseTopic()

@@ -170,6 +170,7 @@ final class MetadataSync {
                     .control()
                     .mirror(started.name())
                     .orElseThrow(() -> new IOException("the mirror was deleted"));
+            source.skipSilentBrokers();
             var layout = source.layout(null);
             var promoting = Set.copyOf(only);
             boolean frozen = false;

@@ -185,7 +185,27 @@ final class Promotion {
                         "wait until it is committed or has timed out");
             }
         });
+        refuseUnreplicated(source, originals, ends);
         return ends;
+    }
+
+    /** Kafka acknowledges records with acks=1 while it has too few in-sync replicas to show them to consumers. */
+    private void refuseUnreplicated(
+            SourceCluster source, List<SourceLayout.Topic> originals, Map<TopicPartition, Long> ends) {
+        try {
+            source.logEnds(originals).forEach((partition, logEnd) -> {
+                long end = ends.getOrDefault(partition, logEnd);
+                if (logEnd > end) {
+                    obstacle(
+                            partition + " has offsets " + end + " to " + (logEnd - 1)
+                                    + " at the source that can't be read there yet",
+                            "stop its producers, and wait until it has enough in-sync replicas at the source");
+                }
+            });
+        } catch (IOException e) {
+            // A service that speaks Kafka's protocol may refuse this request.
+            warnings.add("the source could not be checked for records above its high watermarks: " + e.getMessage());
+        }
     }
 
     private void copyOffsets(List<TopicState> topics) {

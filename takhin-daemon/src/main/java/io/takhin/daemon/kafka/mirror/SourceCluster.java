@@ -6,6 +6,7 @@ import io.takhin.common.net.BytePool;
 import io.takhin.daemon.core.metadata.Mirror;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ final class SourceCluster implements AutoCloseable {
     /** The addresses for metadata requests: the one that answered last comes first. */
     private List<HostPort> known = List.of();
 
+    /** The failures of the brokers that have timed out; null unless those are skipped. */
+    private @Nullable Map<HostPort, IOException> silent;
+
     private @Nullable Long deadlineNanos;
     private volatile boolean aborted;
 
@@ -73,6 +77,11 @@ final class SourceCluster implements AutoCloseable {
         return this;
     }
 
+    /** Begins a series of requests in which a broker times out only once: further requests to it fail at once. */
+    void skipSilentBrokers() {
+        silent = new HashMap<>();
+    }
+
     /** Throws if an error code of the source is not NONE. */
     static void require(short errorCode, String what) throws IOException {
         if (errorCode != Errors.NONE.code()) {
@@ -86,6 +95,10 @@ final class SourceCluster implements AutoCloseable {
     <R extends ApiMessage> R call(HostPort broker, ApiMessage request, int versionMax, Class<R> type)
             throws IOException {
         release();
+        var earlier = silent == null ? null : silent.get(broker);
+        if (earlier != null) {
+            throw earlier;
+        }
         long deadline = deadlineNanos == null ? System.nanoTime() + REQUEST_TIMEOUT.toNanos() : deadlineNanos;
         var existing = connections.get(broker);
         var connection = existing == null ? new SourceConnection(broker, memory) : existing;
@@ -106,10 +119,14 @@ final class SourceCluster implements AutoCloseable {
                 // Brokers close idle connections and expired sessions.
                 return call(broker, request, versionMax, type);
             }
-            throw new IOException(
+            var failure = new IOException(
                     Notes.line("source " + broker + ": "
                             + (e instanceof java.net.UnknownHostException ? "unknown host" : Notes.line(e))),
                     e);
+            if (silent != null && e instanceof SocketTimeoutException) {
+                silent.put(broker, failure);
+            }
+            throw failure;
         }
     }
 
@@ -170,16 +187,32 @@ final class SourceCluster implements AutoCloseable {
 
     /** The first offsets of all partitions of some topics. */
     Map<TopicPartition, Long> starts(Collection<SourceLayout.Topic> topics) throws IOException {
-        return offsets(topics, ListOffsetsRequest.EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+        return offsets(
+                topics,
+                ListOffsetsRequest.CONSUMER_REPLICA_ID,
+                ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                IsolationLevel.READ_UNCOMMITTED);
     }
 
     /** Their high watermarks, or their last stable offsets. */
     Map<TopicPartition, Long> ends(Collection<SourceLayout.Topic> topics, IsolationLevel isolation) throws IOException {
-        return offsets(topics, ListOffsetsRequest.LATEST_TIMESTAMP, isolation);
+        return offsets(topics, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP, isolation);
+    }
+
+    /**
+     * The ends of their leaders' logs, which Kafka shows to this replica id. Other sources answer like {@link #ends}.
+     */
+    Map<TopicPartition, Long> logEnds(Collection<SourceLayout.Topic> topics) throws IOException {
+        return offsets(
+                topics,
+                ListOffsetsRequest.DEBUGGING_REPLICA_ID,
+                ListOffsetsRequest.LATEST_TIMESTAMP,
+                IsolationLevel.READ_UNCOMMITTED);
     }
 
     private Map<TopicPartition, Long> offsets(
-            Collection<SourceLayout.Topic> topics, long timestamp, IsolationLevel isolation) throws IOException {
+            Collection<SourceLayout.Topic> topics, int replicaId, long timestamp, IsolationLevel isolation)
+            throws IOException {
         var byBroker = new HashMap<HostPort, Map<TopicPartition, Integer>>();
         for (var topic : topics) {
             for (int number = 0; number < topic.partitions(); number++) {
@@ -190,7 +223,7 @@ final class SourceCluster implements AutoCloseable {
         }
         var offsets = new HashMap<TopicPartition, Long>();
         for (var broker : byBroker.entrySet()) {
-            offsets.putAll(offsets(broker.getKey(), broker.getValue(), timestamp, isolation));
+            offsets.putAll(offsets(broker.getKey(), broker.getValue(), replicaId, timestamp, isolation));
         }
         return offsets;
     }
@@ -198,6 +231,16 @@ final class SourceCluster implements AutoCloseable {
     /** An offset of each of these partitions, which a broker must lead in the given epochs. */
     Map<TopicPartition, Long> offsets(
             HostPort broker, Map<TopicPartition, Integer> epochs, long timestamp, IsolationLevel isolation)
+            throws IOException {
+        return offsets(broker, epochs, ListOffsetsRequest.CONSUMER_REPLICA_ID, timestamp, isolation);
+    }
+
+    private Map<TopicPartition, Long> offsets(
+            HostPort broker,
+            Map<TopicPartition, Integer> epochs,
+            int replicaId,
+            long timestamp,
+            IsolationLevel isolation)
             throws IOException {
         var topics = new HashMap<String, ListOffsetsTopic>();
         epochs.forEach((partition, epoch) -> topics.computeIfAbsent(
@@ -208,7 +251,7 @@ final class SourceCluster implements AutoCloseable {
                         .setCurrentLeaderEpoch(epoch)
                         .setTimestamp(timestamp)));
         var request = new ListOffsetsRequestData()
-                .setReplicaId(-1)
+                .setReplicaId(replicaId)
                 .setIsolationLevel(isolation.id())
                 .setTopics(List.copyOf(topics.values()));
         var offsets = new HashMap<TopicPartition, Long>();

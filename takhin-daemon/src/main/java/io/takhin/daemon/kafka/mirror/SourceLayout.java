@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The brokers and topics of a source at one time.
  *
  * @param topics the visible topics that clients write to, by name
- * @param errors why requested topics are not among them, by name
+ * @param errors why requested topics are not among them, by name; and the error of {@link #lacksCoordinator}
  */
 record SourceLayout(
         String clusterId, List<HostPort> brokers, SortedMap<String, Topic> topics, Map<String, Errors> errors) {
@@ -73,6 +73,10 @@ record SourceLayout(
             var name = Objects.requireNonNullElse(topic.name(), "");
             if (topic.errorCode() != 0) {
                 errors.put(name, Errors.forCode(topic.errorCode()));
+            } else if (name.equals(TopicNames.CONSUMER_OFFSETS)) {
+                if (topic(topic, brokers).leaders.size() < topic.partitions().size()) {
+                    errors.put(name, Errors.COORDINATOR_NOT_AVAILABLE);
+                }
             } else if (!topic.isInternal()
                     && !TopicNames.isInternal(name)
                     && TopicNames.problem(name).isEmpty()) {
@@ -108,6 +112,11 @@ record SourceLayout(
                             : "the source refuses topic " + name + ": " + error);
         }
         return topic;
+    }
+
+    /** Whether a partition of the committed offsets is seen to have no leader. No broker lists its consumer groups. */
+    boolean lacksCoordinator() {
+        return errors.get(TopicNames.CONSUMER_OFFSETS) == Errors.COORDINATOR_NOT_AVAILABLE;
     }
 
     /** Whether it has the topic that a mirrored one is the copy of. */

@@ -47,6 +47,7 @@ final class SourceOffsets {
 
     private static final int NAME_CHARS_MAX = 1000;
     private static final String JOINED = "it has had members here, so its offsets no longer follow";
+    private static final String ACTIVE = "it still has members at the source";
     private static final int LANES_MAX = 8;
     private static final int GROUPS_PER_BATCH = 25;
 
@@ -91,11 +92,15 @@ final class SourceOffsets {
         lanes.forEach(SourceCluster::abort);
     }
 
-    /** The matching consumer groups by name. A broker that does not list its own is reported to {@code failures}. */
+    /** The matching consumer groups by name. If some may be missing, the reason is reported to {@code failures}. */
     static SortedMap<String, SourceGroup> list(
             SourceCluster source, SourceLayout layout, String expression, Consumer<String> failures, Notes notes) {
         var groups = new TreeMap<String, SourceGroup>();
         var pattern = Pattern.compile(expression);
+        if (!expression.isEmpty() && layout.lacksCoordinator()) {
+            failures.accept("a partition of " + TopicNames.CONSUMER_OFFSETS
+                    + " has no leader at the source, so the offsets of its consumer groups can't be read");
+        }
         for (var broker : expression.isEmpty() ? List.<HostPort>of() : layout.brokers()) {
             try {
                 var response = source.call(broker, new ListGroupsRequestData(), 4, ListGroupsResponseData.class);
@@ -143,7 +148,12 @@ final class SourceOffsets {
         var joined = MirrorPorts.done(ports.groups().list(MirrorPorts.TIMEOUT)).stream()
                 .filter(ConsumerGroupAdmin.Group::joined)
                 .collect(Collectors.toMap(ConsumerGroupAdmin.Group::name, group -> group, (a, _) -> a));
-        var round = new Round(mirror, mirror.stopped(), topics, promoting, joined, new CopyBounds(ports, layout));
+        var recreated = mirror.topics(ports.backend().metadata()).stream()
+                .filter(copy -> layout.topics().containsKey(copy.name()) && !layout.hasSourceOf(copy))
+                .map(TopicState::name)
+                .collect(Collectors.toSet());
+        var round = new Round(
+                mirror, mirror.stopped(), topics, recreated, promoting, joined, new CopyBounds(ports, layout));
         var batches =
                 groups.values().stream().collect(Collectors.groupingBy(SourceGroup::coordinator)).values().stream()
                         .flatMap(own -> own.stream().gather(Gatherers.windowFixed(GROUPS_PER_BATCH)))
@@ -153,6 +163,7 @@ final class SourceOffsets {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var source : lanes.subList(0, Math.min(batches.size(), LANES_MAX))) {
                 threads.execute(() -> {
+                    source.skipSilentBrokers();
                     for (List<SourceGroup> batch; (batch = queue.poll()) != null && !yields.getAsBoolean(); ) {
                         copy(round, source, batch, result -> results.put(result.name, result));
                     }
@@ -165,12 +176,14 @@ final class SourceOffsets {
     /**
      * One run.
      *
+     * @param recreated the mirrored topics whose name another topic has at the source now
      * @param joined the groups that have had members here, by name
      */
     private record Round(
             Mirror mirror,
             Set<PartitionId> stopped,
             Map<String, TopicState> topics,
+            Set<String> recreated,
             Set<String> promoting,
             Map<String, ConsumerGroupAdmin.Group> joined,
             CopyBounds bounds) {}
@@ -270,7 +283,7 @@ final class SourceOffsets {
             return Optional.ofNullable(update.difference).map(problem -> new Result(name, State.FOLLOWED, problem));
         }
         if (moved) {
-            return Optional.of(leftAlone(name, JOINED, wanted, here));
+            return leftAlone(round, update, JOINED, here);
         }
         if (known != null) {
             MirrorPorts.done(ports.groups().delete(name, MirrorPorts.TIMEOUT));
@@ -278,7 +291,9 @@ final class SourceOffsets {
         var problem = update.difference;
         for (var partition : here.keySet()) {
             var copy = round.topics.get(partition.topic());
-            if (problem == null
+            if (problem == null && round.recreated.contains(partition.topic())) {
+                problem = notCopied(partition.topic());
+            } else if (problem == null
                     && copy != null
                     && (round.promoting.isEmpty() || round.promoting.contains(copy.name()))
                     && !wanted.containsKey(copy.partition(partition.partition()))) {
@@ -297,19 +312,18 @@ final class SourceOffsets {
                     || (before == null ? local.offset() <= entry.getValue().offset() : local.offset() == before)) {
                 changes.put(entry.getKey(), entry.getValue());
             } else {
-                return Optional.of(leftAlone(
-                        name,
+                return leftAlone(
+                        round,
+                        update,
                         "its offset in " + text(local.partition()) + " is " + local.offset() + " here and "
                                 + entry.getValue().offset()
                                 + " at the source, and may have been committed here; to follow again, delete"
                                 + " the group here",
-                        wanted,
-                        here));
+                        here);
             }
         }
         commit(round.mirror, name, changes, last);
-        return Optional.of(new Result(
-                name, State.FOLLOWED, problem != null || update.idle ? problem : "it still has members at the source"));
+        return Optional.of(new Result(name, State.FOLLOWED, problem != null || update.idle ? problem : ACTIVE));
     }
 
     private static String text(NamedPartition partition) {
@@ -320,24 +334,45 @@ final class SourceOffsets {
         return state.equals("Empty") || state.equals("Dead");
     }
 
-    /** The result for a consumer group whose offsets do not follow. */
-    private static Result leftAlone(
-            String name, String reason, Map<PartitionId, Committed> wanted, Map<NamedPartition, Committed> here) {
-        for (var there : wanted.values()) {
+    private static String notCopied(String topic) {
+        return "it reads topic " + topic + ", which is not being copied";
+    }
+
+    /**
+     * The result for a consumer group whose offsets do not follow. In a promotion, one that has moved here has none.
+     * One that is ahead here without running may only have been tried here, and would then skip records.
+     */
+    private static Optional<Result> leftAlone(
+            Round round, Update update, String reason, Map<NamedPartition, Committed> here) {
+        var name = update.name;
+        String ahead = null;
+        for (var there : update.wanted.values()) {
             var local = here.get(there.partition());
             if (local == null) {
-                return new Result(
-                        name, State.BEHIND, reason + "; it has no offset in " + text(there.partition()) + " here");
+                return Optional.of(new Result(
+                        name, State.BEHIND, reason + "; it has no offset in " + text(there.partition()) + " here"));
             }
             if (local.offset() < there.offset()) {
-                return new Result(
-                        name,
-                        State.BEHIND,
-                        reason + "; it would read offsets " + local.offset() + " to " + (there.offset() - 1) + " of "
-                                + text(there.partition()) + " again");
+                return Optional.of(
+                        new Result(name, State.BEHIND, reason + "; it would read " + between(local, there) + " again"));
+            }
+            if (local.offset() > there.offset()) {
+                ahead = reason + "; it would skip " + between(there, local) + ", unless it has processed them here";
             }
         }
-        return new Result(name, State.LOCAL, reason);
+        if (round.promoting.isEmpty()) {
+            return Optional.of(new Result(name, State.LOCAL, reason));
+        }
+        var known = round.joined.get(name);
+        if (update.difference == null && (known == null || isIdle(known.state()))) {
+            update.difference = ahead;
+        }
+        return Optional.ofNullable(update.difference != null || update.idle ? update.difference : ACTIVE)
+                .map(problem -> new Result(name, State.LOCAL, problem));
+    }
+
+    private static String between(Committed from, Committed to) {
+        return "offsets " + from.offset() + " to " + (to.offset() - 1) + " of " + text(from.partition());
     }
 
     private void commit(Mirror mirror, String name, Map<PartitionId, Committed> changes, Map<PartitionId, Long> last)
@@ -382,8 +417,9 @@ final class SourceOffsets {
                     && round.mirror.promoted().contains(offset.topic())
                     && ports.backend().metadata().topic(offset.topic()).isPresent()) {
                 update.promoted.put(partition, offset.offset());
-            } else if (offset.offset() >= 0 && isLeftOut(round.mirror, offset.topic())) {
-                update.difference = "it reads topic " + offset.topic() + ", which is not being copied";
+            } else if (offset.offset() >= 0
+                    && (round.recreated.contains(offset.topic()) || isLeftOut(round.mirror, offset.topic()))) {
+                update.difference = notCopied(offset.topic());
             }
         }
     }

@@ -178,9 +178,16 @@ final class Verifications {
             if (sourceStart > localEnd) {
                 return "the copy ends at offset " + localEnd + ", before the source starts, at " + sourceStart;
             }
-            return complete.difference() == null && localEnd > to
-                    ? "the source ends at offset " + to + ", but the copy at " + localEnd
-                    : complete.difference();
+            if (complete.difference() != null) {
+                return complete.difference();
+            }
+            if (localEnd > to) {
+                return "the source ends at offset " + to + ", but the copy at " + localEnd;
+            }
+            int partitions = Objects.requireNonNull(original).partitions();
+            return partitions > topic.partitionCount() && id.partition() == topic.partitionCount() - 1
+                    ? "the source has " + partitions + " partitions, but the copy ends with this one"
+                    : null;
         }
 
         long sourceEnd() throws IOException {
