@@ -891,7 +891,7 @@ class MirrorIT {
     @Tag("extended")
     void reportsTheGroupsOfATopicThatWasRecreatedAtTheSource() throws Exception {
         // Given
-        for (var topic : List.of("m-stays", "m-replaced")) {
+        for (var topic : List.of("m-unchanged", "m-replaced")) {
             createTopic(there, topic, 1, Map.of());
             fill(topic, 0, 10);
             copy(topic);
@@ -903,7 +903,7 @@ class MirrorIT {
         there.deleteTopics(List.of("m-replaced")).all().get();
         createTopic(there, "m-replaced", 1, Map.of());
         fill("m-replaced", 0, 10);
-        commit(there, "later", "m-stays", 2);
+        commit(there, "later", "m-unchanged", 2);
         commit(there, "later", "m-replaced", 2);
         var problems = Stream.of("earlier", "later")
                 .map(group -> sync(group).problem())
