@@ -1296,6 +1296,48 @@ class MirrorIT {
     }
 
     @Test
+    @Tag("extended")
+    void reportsRecordsThatWereLeftAtTheSourceWhenAPromotionIsRepeated() throws Exception {
+        // Given a promotion that has ended after its first topic
+        for (var topic : List.of("m-ahead", "m-after")) {
+            createTopic(there, topic, 1, Map.of());
+            fill(topic, 0, 5);
+            copy(topic);
+        }
+        mirror.promote(false, "m-ahead");
+        assertEquals(List.of(), mirror.promote(false, "m-ahead").warnings());
+        fill("m-ahead", 5, 8);
+
+        // When
+        var completed = mirror.promote(false, "m-ahead", "m-after");
+        var repeated = mirror.promote(false, "m-ahead", "m-after");
+
+        // Then
+        var expected = List.of("m-ahead-0 was promoted before, and lacks records of the source: it ends at offset 5"
+                + " here and at 8 there");
+        assertEquals(expected, completed.warnings());
+        assertEquals(expected, repeated.warnings());
+    }
+
+    @Test
+    @Tag("extended")
+    void notesThatAPromotedTopicIsNotCopiedAgainAfterItsDeletion() throws Exception {
+        // Given
+        var topic = "m-rehearsed";
+        createTopic(there, topic, 1, Map.of());
+        copy(topic);
+        mirror.promote(false, topic);
+
+        // When
+        here.deleteTopics(List.of(topic)).all().get();
+        var notes = mirror.sync().notes();
+        there.deleteTopics(List.of(topic)).all().get();
+
+        // Then
+        assertContains(notes.toString(), "topic m-rehearsed was promoted and then deleted here");
+    }
+
+    @Test
     void promotesOnlyWithForceWhenTheSourceIsGoneAndSaysWhatMayBeMissing() throws Exception {
         // Given
         var other = new MirrorRig(target, "gone");
@@ -1312,9 +1354,11 @@ class MirrorIT {
 
         // When
         var warnings = other.promote(true, "gone").warnings().toString();
+        var repeated = other.promote(true, "gone").warnings().toString();
         other.deleteWithTopics();
 
         // Then
+        assertContains(repeated, "topics that were promoted before could not be compared with the source");
         assertContains(warnings, "gone-0 lacks whatever the source had from offset 2 on");
         assertContains(warnings, "gone-109 lacks whatever the source had from offset 0 on");
         assertContains(warnings, "aborted the open transaction of the source's producer 7");

@@ -247,8 +247,13 @@ final class MetadataSync {
                 if (original.isSourceOf(copy.get())) {
                     followed.add(original);
                 }
-            } else if (pattern.matcher(original.name()).matches() && !promoted.contains(original.name())) {
-                if (copy.isPresent()) {
+            } else if (pattern.matcher(original.name()).matches()) {
+                if (promoted.contains(original.name())) {
+                    if (copy.isEmpty()) {
+                        notes.add("topic " + original.name()
+                                + " was promoted and then deleted here; only another mirror can copy it again");
+                    }
+                } else if (copy.isPresent()) {
                     conflicts.add(original.name());
                     notes.add("topic " + original.name() + " is not copied: another topic has its name here");
                 } else {

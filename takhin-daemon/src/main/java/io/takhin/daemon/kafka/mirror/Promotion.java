@@ -21,9 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request to promote topics. Used by one thread.
@@ -34,9 +37,13 @@ import org.apache.kafka.common.TopicPartition;
  * changes the metadata. Afterwards it looks at the source again, and reports what has arrived there meanwhile.
  * Transactions of the source that are open here are aborted by the partitions' leaders; if that fails, their client
  * probes find them.
+ *
+ * <p>The reply of an interrupted request is lost with its warnings. So the ends of the copies are logged first, and a
+ * repeated request compares the topics that are already promoted with the source.
  */
 final class Promotion {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
     private static final Duration QUIET = Duration.ofSeconds(1);
 
     @Limit(
@@ -54,6 +61,9 @@ final class Promotion {
     /** What happens after the checks, so that a line for each partition can't displace it. */
     private final Notes effects = new Notes(WARNINGS_MAX);
 
+    /** The ends of the copies when they were checked. */
+    private Map<TopicPartition, Long> copied = Map.of();
+
     Promotion(MirrorPorts ports, Mirrors mirrors, Mirror mirror, MirrorPromote.Request request, Duration timeout) {
         this.ports = ports;
         this.mirrors = mirrors;
@@ -65,19 +75,26 @@ final class Promotion {
     MirrorPromote.Reply run() throws IOException, InterruptedException {
         var names = request.topics().stream().distinct().toList();
         var topics = new ArrayList<TopicState>();
+        var earlier = new ArrayList<TopicState>();
         for (var name : names) {
-            if (!mirror.promoted().contains(name)) {
+            if (mirror.promoted().contains(name)) {
+                ports.backend().metadata().topic(name).ifPresent(earlier::add);
+            } else {
                 topics.add(MirrorHandlers.topic(ports, mirror, name));
             }
         }
         try (var source = new SourceCluster(mirror, ports.memory()).within(timeout.dividedBy(3))) {
             var ends = topics.isEmpty() ? Map.<TopicPartition, Long>of() : check(source, topics);
             if (!request.dryRun()) {
+                logCopiedEnds();
                 promote(topics);
                 announce(names);
                 if (!ends.isEmpty()) {
                     recheck(source.within(timeout.dividedBy(6)), topics, ends);
                 }
+            }
+            if (!earlier.isEmpty()) {
+                compareEarlier(source.within(timeout.dividedBy(6)), earlier);
             }
         }
         return new MirrorPromote.Reply(
@@ -105,12 +122,13 @@ final class Promotion {
         } catch (IOException e) {
             obstacle("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
             warnings.add("consumer groups continue from the offsets that were copied last, and may read records again");
-            ports.ends(topics)
-                    .forEach((name, end) ->
-                            warnings.add(name + " lacks whatever the source had from offset " + end + " on"));
+            copied = ports.ends(topics);
+            copied.forEach(
+                    (name, end) -> warnings.add(name + " lacks whatever the source had from offset " + end + " on"));
             return Map.of();
         }
-        for (var copy : ports.ends(topics).entrySet()) {
+        copied = ports.ends(topics);
+        for (var copy : copied.entrySet()) {
             var there = ends.get(copy.getKey());
             if (there != null && !there.equals(copy.getValue())) {
                 obstacle(
@@ -237,6 +255,18 @@ final class Promotion {
         }
     }
 
+    /** Logs a line for each topic, with the ends in the order of its partitions. */
+    private void logCopiedEnds() {
+        copied.entrySet().stream()
+                .collect(Collectors.groupingBy(
+                        end -> end.getKey().topic(), Collectors.mapping(Map.Entry::getValue, Collectors.toList())))
+                .forEach((topic, ends) -> LOG.atInfo()
+                        .addKeyValue("mirror", mirror.name())
+                        .addKeyValue("topic", topic)
+                        .addKeyValue("endOffsets", ends.toString())
+                        .log("Promoting the copy of a topic"));
+    }
+
     private void promote(List<TopicState> topics) {
         var changes = Futures.each(
                 topics,
@@ -283,6 +313,25 @@ final class Promotion {
             });
         } catch (IOException e) {
             effects.add("the source could not be checked again after the promotion: " + e.getMessage());
+        }
+    }
+
+    /** Reports where the source is ahead of promoted topics. Records that were written here since can hide that. */
+    private void compareEarlier(SourceCluster source, List<TopicState> topics) {
+        try {
+            var layout = source.layout(topics.stream().map(TopicState::name).toList());
+            var here = ports.ends(topics);
+            source.ends(layout.topics().values(), IsolationLevel.READ_UNCOMMITTED)
+                    .forEach((partition, there) -> {
+                        long end = here.getOrDefault(partition, 0L);
+                        if (there > end) {
+                            effects.add(partition + " was promoted before, and lacks records of the source: it ends at"
+                                    + " offset " + end + " here and at " + there + " there");
+                        }
+                    });
+        } catch (IOException e) {
+            effects.add("topics that were promoted before could not be compared with the source: " + e.getMessage()
+                    + "; the node that promoted them has logged where their copies ended");
         }
     }
 
