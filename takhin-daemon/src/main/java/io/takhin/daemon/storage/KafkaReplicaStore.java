@@ -182,7 +182,6 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     public ReplicaLog reopen(TopicState requested, PartitionId partition) throws IOException {
         var topic = register(requested);
         topics.put(topic.id(), topic);
-        opener.forget(topic);
         var lastRun = files.lastRun(partition);
         long recoveryPoint = close(partition);
         open(topic, partition, new LastShutdown(false, lastRun.startOffset(), recoveryPoint));

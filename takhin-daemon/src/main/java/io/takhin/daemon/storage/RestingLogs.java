@@ -55,6 +55,9 @@ final class RestingLogs {
     /** The number of logs that {@link #inspectSome} looks at. */
     private static final int INSPECTED = 1000;
 
+    /** With less free space, the disk counts as full: closing and opening a log write to its indexes and snapshots. */
+    private static final long FREE_BYTES_MIN = 1 << 20;
+
     private final KafkaLogStore store;
     private final PartitionTable table;
 
@@ -162,7 +165,10 @@ final class RestingLogs {
         return open;
     }
 
-    /** Opens the files of a resting log, or creates them. A failure is reported as damage of the log. */
+    /**
+     * Opens the files of a resting log, or creates them. A failure is reported as damage of the log, unless the process
+     * or a full disk explains it.
+     */
     KafkaReplicaLog wake(PartitionId id, Optional<LogSummary> summary) throws IOException {
         if (summary.equals(Optional.of(LogSummary.EMPTY))) {
             var created = store.openLog(topic(id), id, LastShutdown.NONE);
@@ -186,10 +192,18 @@ final class RestingLogs {
             store.maintenance().verified(id);
             return log;
         } catch (IOException e) {
-            if (!OfflineCause.isOfProcess(e)) {
+            if (OfflineCause.of(e) == OfflineCause.DAMAGED || !(OfflineCause.isOfProcess(e) || isDiskFull())) {
                 store.maintenance().damaged(id, e);
             }
             throw e;
+        }
+    }
+
+    private boolean isDiskFull() {
+        try {
+            return Files.getFileStore(store.options.directory()).getUsableSpace() < FREE_BYTES_MIN;
+        } catch (IOException e) {
+            return false;
         }
     }
 
@@ -256,8 +270,14 @@ final class RestingLogs {
         }
     }
 
-    /** Closes the logs that have been idle for {@link #IDLE}, except for those that background tasks need. */
+    /**
+     * Closes the logs that have been idle for {@link #IDLE}, except for those that background tasks need. On a full
+     * disk they stay open, so that consumers can still read them.
+     */
     void restIdle() {
+        if (isDiskFull()) {
+            return;
+        }
         long untilNanos = nanos() - IDLE.toNanos();
         rest(
                 open().stream()
@@ -309,7 +329,9 @@ final class RestingLogs {
                     logs,
                     lazy -> lazy.rest(usedUntilNanos, log -> !damaged.contains(log.id()) && isStored(log)));
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("Could not close idle logs in order; the next start recovers them");
+            LOG.atWarn()
+                    .setCause(e)
+                    .log("Could not close idle logs in order; they are checked when they are opened again");
         } finally {
             closing.unlock();
         }
@@ -318,7 +340,8 @@ final class RestingLogs {
     private boolean isStored(KafkaReplicaLog log) {
         var checkpoint = store.files.lastRun(log.id());
         long firstSegment = log.unified().logSegments().getFirst().baseOffset();
-        return !log.unflushed()
+        return !log.hasFailed()
+                && !log.unflushed()
                 && !log.epochs().unsynced()
                 && checkpoint.recoveryPoint() == log.endOffset()
                 && Math.max(checkpoint.startOffset(), firstSegment) == log.startOffset();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -16,6 +17,7 @@ import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.testing.SmallDisks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -119,6 +121,79 @@ class RestingLogsTest {
         assertEquals(0, store.store().logs.size());
         assertEquals(List.of("0=a"), valuesFrom(log, 0));
         assertEquals(1, store.store().logs.size());
+    }
+
+    @Test
+    void servesAllPartitionsOfATopicAfterOneCouldNotBeClosed() throws IOException {
+        // Given
+        var topic = store.create("orders", 2, Map.of());
+        append(log(topic, 0), "a");
+        append(log(topic, 1), "b");
+        var obstacle = Files.createDirectory(store.segment(topic, 1, ".snapshot"));
+        // When
+        idle();
+        Files.deleteIfExists(obstacle);
+        // Then
+        assertEquals(List.of("0=a"), valuesFrom(log(topic, 0), 0));
+        assertEquals(List.of("0=b"), valuesFrom(log(topic, 1), 0));
+        append(log(topic, 0), "c");
+        assertEquals(List.of("0=a", "1=c"), valuesFrom(log(topic, 0), 0));
+    }
+
+    @Test
+    void keepsIdleLogsReadableOnAFullDisk() throws IOException {
+        try (var disks = new SmallDisks()) {
+            // Given
+            var topic = createOnASmallDisk(disks);
+            append(log(topic, 0), "a");
+            store.store().flush(List.of(topic.partition(0)));
+            disks.fill();
+            // When
+            idle();
+            // Then
+            assertEquals(List.of("0=a"), valuesFrom(log(topic, 0), 0));
+            disks.empty();
+            returnToTheUsualDisk();
+        }
+    }
+
+    @Test
+    void recoversALogThatWasClosedOnAFullDisk() throws IOException {
+        try (var disks = new SmallDisks()) {
+            // Given
+            var topic = createOnASmallDisk(disks);
+            append(log(topic, 0), "a");
+            store.time.advanceMs(1000);
+            append(log(topic, 0), "b");
+            append(log(topic, 0), TestStore.transactional(7, 0, "c"), 0);
+            var expected = answers(log(topic, 0));
+            store.store().flush(List.of(topic.partition(0)));
+            disks.fill();
+            // When
+            store.store().resting.restAll();
+            store.store().resting.inspectSome();
+            var damages = store.store().damages();
+            disks.empty();
+            // Then
+            assertEquals(Map.of(), damages);
+            assertEquals(List.of("0=a", "1=b", "2=c"), valuesFrom(log(topic, 0), 0));
+            assertEquals(expected, answers(log(topic, 0)));
+            returnToTheUsualDisk();
+        }
+    }
+
+    /** Closes the store before its disk is unmounted. */
+    private void returnToTheUsualDisk() throws IOException {
+        store.close();
+        open();
+    }
+
+    private TopicState createOnASmallDisk(SmallDisks disks) throws IOException {
+        var disk = temporary.resolve("small");
+        assumeTrue(disks.mount(disk, 4), "only root can mount a small disk");
+        store.close();
+        store = new TestStore(disk.resolve("logs"));
+        return store.create("orders", 1, Map.of());
     }
 
     @Test

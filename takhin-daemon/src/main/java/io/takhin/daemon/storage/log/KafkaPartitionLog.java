@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LocalLog;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
@@ -35,6 +36,7 @@ public abstract sealed class KafkaPartitionLog implements PartitionLog permits K
     private final LeaderEpochFile epochs;
     private final LogTasks tasks;
     private final SegmentWriteback writeback;
+    private final LogFailure failure;
 
     private final SegmentChanges changes;
     private final LogVerifier verifier;
@@ -48,6 +50,7 @@ public abstract sealed class KafkaPartitionLog implements PartitionLog permits K
         this.epochs = opened.epochs();
         this.tasks = opened.tasks();
         this.writeback = opened.writeback();
+        this.failure = opened.failure();
         this.changes = new SegmentChanges(id, log, tasks, checkpoints);
         this.verifier = changes.verifier();
         this.reader = new LogReader(log, verifier);
@@ -183,6 +186,11 @@ public abstract sealed class KafkaPartitionLog implements PartitionLog permits K
         });
     }
 
+    /** Whether an I/O error has made the log unusable. It has to be recovered when it is opened again. */
+    public boolean hasFailed() {
+        return failure.hasOccurred();
+    }
+
     /** Whether records were appended since the last flush. */
     public boolean unflushed() {
         return log.logEndOffset() > local.recoveryPoint();
@@ -210,7 +218,8 @@ public abstract sealed class KafkaPartitionLog implements PartitionLog permits K
     }
 
     /**
-     * Closes the files of a flushed log. No other call may run concurrently, but slices of earlier reads stay readable.
+     * Closes the files of a flushed log. No other call may run concurrently, but slices of earlier reads stay readable,
+     * unless closing fails. The files are closed in that case too.
      */
     public void closeFlushed() throws IOException {
         try {
@@ -218,13 +227,15 @@ public abstract sealed class KafkaPartitionLog implements PartitionLog permits K
             segments.release(endOffset(), endOffset());
             segments.stayReadable();
             log.close();
-        } catch (KafkaStorageException e) {
+        } catch (IOException | KafkaStorageException | InternalError e) {
+            // Java throws InternalError for a write to a mapped index on a full disk.
+            Utils.closeQuietly(log::closeQuietly, "a log that could not be closed in order");
             throw notClosed(e);
         }
     }
 
-    private IOException notClosed(KafkaStorageException e) {
-        return new IOException("can't close " + log.dir() + "; the next start recovers it", e);
+    private IOException notClosed(Throwable e) {
+        return new IOException("can't close " + log.dir() + "; it is checked when it is opened again", e);
     }
 
     @Override

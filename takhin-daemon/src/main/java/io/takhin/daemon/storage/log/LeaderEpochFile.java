@@ -34,8 +34,8 @@ public final class LeaderEpochFile extends LeaderEpochCheckpointFile {
     private volatile List<EpochEntry> synced = List.of();
 
     /** Creates the file if it doesn't exist. */
-    LeaderEpochFile(Path directory, FailedLogDirectories failures) throws IOException {
-        super(newFile(directory.toFile()), failures);
+    LeaderEpochFile(Path directory, LogFailure failure) throws IOException {
+        super(newFile(directory.toFile()), failure);
         this.file = newFile(directory.toFile()).toPath();
     }
 

@@ -44,7 +44,6 @@ public final class LogOpener {
     private final KafkaTopicConfigRules rules;
     private final Time time;
 
-    private final FailedLogDirectories failures = new FailedLogDirectories();
     private final BrokerTopicStats stats = new BrokerTopicStats();
     private final ProducerStateManagerConfig producers;
 
@@ -54,11 +53,6 @@ public final class LogOpener {
         this.time = time;
         // The protocol handlers verify that a transaction is open on its coordinator (KIP-890).
         this.producers = new ProducerStateManagerConfig(Math.toIntExact(PRODUCER_EXPIRY.toMillis()), false);
-    }
-
-    /** Allows operations on a topic whose directory has failed. */
-    public void forget(TopicState topic) {
-        failures.forget(directory(topic).toString());
     }
 
     /** The directory that contains those of a topic's partitions. */
@@ -77,6 +71,7 @@ public final class LogOpener {
      * @param epochs its file of leader epochs
      * @param tasks its background tasks
      * @param writeback writes segments to disk ahead of flushes
+     * @param failure whether its I/O has failed
      */
     public record Opened(
             UnifiedLog log,
@@ -84,7 +79,8 @@ public final class LogOpener {
             ReleasableSegments segments,
             LeaderEpochFile epochs,
             LogTasks tasks,
-            SegmentWriteback writeback) {}
+            SegmentWriteback writeback,
+            LogFailure failure) {}
 
     /**
      * Opens a log, or creates it if it doesn't exist. {@code scheduler} runs its background tasks.
@@ -103,8 +99,8 @@ public final class LogOpener {
             opened.log.removeLogMetrics();
             opened.log.updateConfig(config);
             return opened;
-        } catch (RuntimeException e) {
-            // Thrown by Kafka, or by Java for an index of size 0.
+        } catch (RuntimeException | InternalError e) {
+            // Thrown by Kafka, or by Java for an index of size 0 and for a write to a mapped index on a full disk.
             throw new IOException("can't open " + directory + ": " + e.getMessage(), e);
         }
     }
@@ -114,7 +110,8 @@ public final class LogOpener {
         Files.createDirectories(path);
         var directory = path.toFile();
         var name = UnifiedLog.parseTopicPartitionName(directory);
-        var epochFile = new LeaderEpochFile(path, failures);
+        var failure = new LogFailure(path);
+        var epochFile = new LeaderEpochFile(path, failure);
         var tasks = new LogTasks(scheduler);
         var epochs = new LeaderEpochFileCache(name, epochFile, tasks);
         var producerStates = new ProducerStates(
@@ -128,7 +125,7 @@ public final class LogOpener {
                         config,
                         tasks,
                         time,
-                        failures,
+                        failure,
                         lastRun.clean(),
                         segments,
                         lastRun.startOffset(),
@@ -151,7 +148,7 @@ public final class LogOpener {
                 tasks,
                 time,
                 name,
-                failures);
+                failure);
         current.set(local::config);
         // Limits the open files and mappings during start-up to the logs that are being opened.
         segments.release(offsets.recoveryPoint(), offsets.nextOffsetMetadata().messageOffset);
@@ -166,7 +163,7 @@ public final class LogOpener {
                 Optional.empty(),
                 false,
                 LogOffsetsListener.NO_OP_OFFSETS_LISTENER);
-        return new Opened(log, local, segments, epochFile, tasks, new SegmentWriteback(log, scheduler));
+        return new Opened(log, local, segments, epochFile, tasks, new SegmentWriteback(log, scheduler), failure);
     }
 
     /** Kafka can't open the last segment with smaller indexes than it has. */

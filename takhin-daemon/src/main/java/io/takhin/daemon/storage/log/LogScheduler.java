@@ -64,11 +64,14 @@ public final class LogScheduler implements Scheduler {
         var _ = schedule(name, task, delayMs, -1);
     }
 
-    /** Catches exceptions: a periodic task that throws would not run again. */
+    /**
+     * Catches exceptions: a periodic task that throws would not run again. Java throws InternalError for a write to a
+     * mapped index on a full disk.
+     */
     private static void run(String name, Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | InternalError e) {
             LOG.atError().addKeyValue("task", name).setCause(e).log("A background task of the logs failed");
         }
     }
