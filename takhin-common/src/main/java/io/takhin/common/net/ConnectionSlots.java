@@ -73,6 +73,13 @@ public final class ConnectionSlots<S> {
         return open;
     }
 
+    /** The address with the most connections, and their number; empty without connections. */
+    public synchronized Optional<Map.Entry<InetAddress, Integer>> busiest() {
+        return addresses.entrySet().stream()
+                .max(comparingInt(entry -> entry.getValue().open))
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue().open));
+    }
+
     /**
      * Registers a new connection, which is idle; empty if it is refused.
      *

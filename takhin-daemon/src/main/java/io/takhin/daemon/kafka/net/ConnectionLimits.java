@@ -48,10 +48,17 @@ final class ConnectionLimits {
             boolean ofProcess = limit == (refusal.inTotal ? possible : possible / 2);
             return "connections of Kafka clients from " + refusal.address.getHostAddress()
                     + " are refused at the limit of "
-                    + limit + (refusal.inTotal ? " in total" : " for one address")
+                    + limit + (refusal.inTotal ? " in total" + busiest() : " for one address")
                     + "; look for a client that leaks connections, or raise "
                     + (ofProcess ? "the process's limit of open files, and with TLS its heap" : setting);
         });
+    }
+
+    /** At the total limit, the refused client is usually not the one that has the connections. */
+    private String busiest() {
+        return slots.busiest()
+                .map(most -> " (" + most.getKey().getHostAddress() + " has " + most.getValue() + ")")
+                .orElse("");
     }
 
     int maxConnections() {

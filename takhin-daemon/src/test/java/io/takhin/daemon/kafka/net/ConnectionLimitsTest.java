@@ -36,6 +36,23 @@ class ConnectionLimitsTest {
     }
 
     @Test
+    void namesTheAddressWithTheMostConnectionsAtTheTotalLimit() {
+        // Given
+        var limits = new ConnectionLimits(3, 100, 100, memory);
+        fill(limits, 2);
+        limits.acquire(InetAddress.ofLiteral("10.0.0.2"), () -> {})
+                .orElseThrow()
+                .idle(false);
+        // When
+        long nowNanos = System.nanoTime();
+        var _ = limits.acquire(InetAddress.ofLiteral("10.0.0.3"), () -> {});
+        // Then
+        assertEquals(
+                "connections of Kafka clients from 10.0.0.3 are refused at the limit of 3 in total (10.0.0.1 has 2)",
+                limits.refusal(nowNanos).orElseThrow().replaceFirst(";.*", ""));
+    }
+
+    @Test
     void namesTheLimitOfTheProcessIfItIsTheLowerOne() {
         // Given
         var limits = new ConnectionLimits(100, 100, 4, memory);
