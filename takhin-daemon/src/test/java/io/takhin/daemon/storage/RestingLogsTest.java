@@ -182,6 +182,32 @@ class RestingLogsTest {
         }
     }
 
+    @Test
+    void continuesALogWhoseIndexCouldNotBeCompletedOnAFullDisk() throws IOException {
+        try (var disks = new SmallDisks()) {
+            // Given
+            var topic = createOnASmallDisk(disks);
+            long firstMs = store.time.milliseconds();
+            append(log(topic, 0), "a");
+            store.store().flush(List.of(topic.partition(0)));
+            disks.fill();
+            store.store().maintenance().releaseAll();
+            disks.empty();
+            // When
+            for (int n = 0; n < 3; n++) {
+                store.time.advanceMs(1000);
+                append(log(topic, 0), "b".repeat(5000));
+            }
+            // Then
+            assertEquals(
+                    2,
+                    log(topic, 0)
+                            .offsetAt(new OffsetQuery.AtTime(firstMs + 2000))
+                            .offset());
+            returnToTheUsualDisk();
+        }
+    }
+
     /** Closes the store before its disk is unmounted. */
     private void returnToTheUsualDisk() throws IOException {
         store.close();

@@ -2,6 +2,7 @@ package io.takhin.daemon.storage.segment;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -189,6 +190,9 @@ public final class ReleasableSegment extends LogSegment {
         if (times != null) {
             // The last entry of the time index must have the largest timestamp.
             var largest = readMaxTimestampAndOffsetSoFar();
+            if (largest.timestamp() > times.lastEntry().timestamp()) {
+                allocateNextEntry(times);
+            }
             times.maybeAppend(largest.timestamp(), largest.offset(), true);
             times.trimToValidSize();
             times.close();
@@ -198,6 +202,17 @@ public final class ReleasableSegment extends LogSegment {
             offsets.trimToValidSize();
             offsets.close();
             offsets = null;
+        }
+    }
+
+    /**
+     * Fails with an exception on a full disk. A write through the mapping would fail with an InternalError instead, and
+     * leave the index at a position where it rejects all later entries.
+     */
+    private static void allocateNextEntry(TimeIndex index) throws IOException {
+        try (var file = new RandomAccessFile(index.file(), "rw")) {
+            file.seek(index.sizeInBytes());
+            file.write(new byte[Long.BYTES + Integer.BYTES]); // A timestamp and a relative offset.
         }
     }
 
