@@ -29,6 +29,7 @@ import io.takhin.common.admin.mirror.MirrorVerify;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicDelete;
+import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.Checksums;
@@ -45,6 +46,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -1007,6 +1009,30 @@ class MirrorIT {
         try {
             // Then
             assertContains(other.sync().notes().toString(), "the source has no ACLs");
+        } finally {
+            other.deleteWithTopics();
+        }
+    }
+
+    @Test
+    void copiesNothingFromAnotherClusterAtTheAddressOfTheSource() throws Exception {
+        // Given
+        var other = new MirrorRig(target, "foreign");
+        var replaced = new AtomicBoolean();
+        try (var scripted = new ScriptedSource(
+                "foreign", 1, Map.of(), (_, offset) -> replaced.get() && offset == 0 ? batch(0) : new byte[0])) {
+            other.create(MirrorRig.plain(scripted.address()), ".*");
+            other.await("foreign", State.CURRENT);
+
+            // When
+            scripted.replaceCluster("another");
+            replaced.set(true);
+
+            // Then
+            target.await(
+                    "the refusal", () -> other.status().topics().toString().contains("belongs to cluster another"));
+            var topic = target.call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("foreign"));
+            assertEquals(0, topic.partitions().getFirst().endOffset());
         } finally {
             other.deleteWithTopics();
         }

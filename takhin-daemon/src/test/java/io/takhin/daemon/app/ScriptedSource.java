@@ -84,6 +84,7 @@ final class ScriptedSource implements AutoCloseable {
 
     private final Map<String, Long> committed = new ConcurrentHashMap<>();
 
+    private volatile String clusterId = "scripted";
     private volatile long highWatermark;
     private volatile long logEnd;
 
@@ -115,6 +116,11 @@ final class ScriptedSource implements AutoCloseable {
         logEnd = newLogEnd;
     }
 
+    /** Becomes another cluster. Existing connections are closed instead of being answered. */
+    void replaceCluster(String newId) {
+        clusterId = newId;
+    }
+
     void answerWith(byte[] bytes) {
         garbage = bytes;
     }
@@ -133,6 +139,7 @@ final class ScriptedSource implements AutoCloseable {
     private void serve(Socket socket) {
         try (socket) {
             var in = new DataInputStream(socket.getInputStream());
+            var connectedTo = clusterId;
             while (closed.getCount() > 0) {
                 var frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
                 var header = RequestHeader.parse(frame);
@@ -141,6 +148,9 @@ final class ScriptedSource implements AutoCloseable {
                 var head = header.toResponseHeader();
                 var body =
                         RequestUtils.serialize(head.data(), head.headerVersion(), answer(request), header.apiVersion());
+                if (!connectedTo.equals(clusterId)) {
+                    return;
+                }
                 socket.getOutputStream()
                         .write(Objects.requireNonNullElse(
                                 garbage,
@@ -163,7 +173,7 @@ final class ScriptedSource implements AutoCloseable {
                 yield response;
             }
             case MetadataRequestData _ -> {
-                var response = new MetadataResponseData().setClusterId("scripted");
+                var response = new MetadataResponseData().setClusterId(clusterId);
                 response.brokers()
                         .add(new MetadataResponseBroker().setHost("127.0.0.1").setPort(server.getLocalPort()));
                 response.topics()

@@ -109,6 +109,7 @@ final class SourceCluster implements AutoCloseable {
                     throw new IOException("the mirror has stopped");
                 }
                 connection.open(source, deadline);
+                requireClusterId(connection, deadline);
             }
             return type.cast(connection.call(request, versionMax, deadline));
         } catch (IOException | RuntimeException e) {
@@ -127,6 +128,18 @@ final class SourceCluster implements AutoCloseable {
                 silent.put(broker, failure);
             }
             throw failure;
+        }
+    }
+
+    /** An address can lead to another cluster at any time, and most requests identify topics only by their names. */
+    private void requireClusterId(SourceConnection connection, long deadline) throws IOException {
+        if (clusterId != null) {
+            var request = new MetadataRequestData().setTopics(List.of());
+            var found = SourceLayout.of((MetadataResponseData) connection.call(request, 12, deadline))
+                    .clusterId();
+            if (!clusterId.equals(found)) {
+                throw new IOException("it belongs to cluster " + found + ", not to the source, " + clusterId);
+            }
         }
     }
 
@@ -163,12 +176,7 @@ final class SourceCluster implements AutoCloseable {
                                 : topics.stream()
                                         .map(name -> new MetadataRequestTopic().setName(name))
                                         .toList());
-        var layout = SourceLayout.of(call(broker, request, 12, MetadataResponseData.class));
-        if (clusterId != null && !clusterId.equals(layout.clusterId())) {
-            throw new IOException(
-                    broker + " belongs to cluster " + layout.clusterId() + ", not to the source, " + clusterId);
-        }
-        return layout;
+        return SourceLayout.of(call(broker, request, 12, MetadataResponseData.class));
     }
 
     /** Some topics as each of these brokers has them. */
