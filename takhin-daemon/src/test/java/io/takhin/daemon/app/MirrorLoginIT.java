@@ -12,6 +12,7 @@ import io.takhin.common.admin.mirror.MirrorMethods;
 import io.takhin.common.admin.mirror.MirrorSettings;
 import io.takhin.common.admin.mirror.MirrorSource;
 import io.takhin.common.admin.mirror.MirrorStatus.State;
+import io.takhin.common.admin.mirror.MirrorSync;
 import io.takhin.common.admin.security.AclList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.error.TakhinException;
@@ -35,6 +36,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -148,10 +151,52 @@ class MirrorLoginIT {
                             .notes()
                             .contains(
                                     "a quota was removed at the source, but stays here: producer_byte_rate of [shop]"));
+            reportsWhatTheSourceHides(admin, target);
             assertFalse((target.log(1) + mirror.status()).contains(PASSWORD));
         } finally {
             tokens.stop(0);
         }
+    }
+
+    private void reportsWhatTheSourceHides(Admin admin, ClusterProcesses target) throws Exception {
+        // Given
+        assertTrue(mirror.sync().notes().toString().contains("shows no matching consumer group, but may hide some"));
+        MirrorRig.createTopic(admin, "input", 1, Map.of());
+        var onTopic = allow("reader", AclOperation.ALL, ResourceType.TOPIC, "input");
+        var onGroup = allow("reader", AclOperation.DESCRIBE, ResourceType.GROUP, "billing");
+        admin.createAcls(List.of(onTopic, onGroup)).all().get();
+        mirror.await("input", State.CURRENT);
+        admin.alterConsumerGroupOffsets(
+                        "billing",
+                        Map.of(
+                                new TopicPartition("orders", 0), new OffsetAndMetadata(5),
+                                new TopicPartition("input", 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        assertEquals(
+                List.of(new MirrorSync.Group("billing", null)), mirror.sync().groups());
+
+        // When
+        admin.deleteAcls(List.of(onTopic.toFilter())).all().get();
+        mirror.await("input", State.FAILING);
+
+        // Then
+        assertEquals(
+                List.of(new MirrorSync.Group("billing", "it reads topic input, which is not being copied")),
+                mirror.sync().groups());
+
+        // When
+        var onCluster = allow("reader", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster");
+        admin.deleteAcls(List.of(onGroup.toFilter(), onCluster.toFilter()))
+                .all()
+                .get();
+
+        // Then
+        var reason = "group billing: the source hides it";
+        target.await(
+                "the hidden group", () -> mirror.status().notes().toString().contains(reason));
+        var refusal = assertThrows(TakhinException.class, () -> mirror.promote(false, "orders"));
+        assertTrue(refusal.getMessage().contains(reason), refusal.getMessage());
     }
 
     private List<String> check(String address, MirrorSource.Tls tls, MirrorSource.Sasl sasl) {

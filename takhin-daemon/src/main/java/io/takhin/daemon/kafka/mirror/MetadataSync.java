@@ -163,7 +163,7 @@ final class MetadataSync {
         var notes = new Notes();
         var failures = new ArrayList<String>();
         var conflicts = new ArrayList<String>();
-        List<SourceOffsets.Result> groups = List.of();
+        var groups = new ArrayList<SourceOffsets.Result>();
         try {
             // Fails on a deposed leader.
             var mirror = MirrorPorts.done(ports.backend().refresh(MirrorPorts.TIMEOUT))
@@ -182,12 +182,13 @@ final class MetadataSync {
             if (!frozen) {
                 topics(mirror, layout, promoting, conflicts, notes, failures);
             }
-            groups = offsets.copy(
-                    mirror,
-                    layout,
-                    SourceOffsets.list(source, layout, mirror.settings().groups(), failures::add, notes),
-                    promoting,
-                    yields);
+            var hiddenTopics = SourcePermissions.hiddenTopics(
+                    source, layout, mirror.topics(ports.backend().metadata()));
+            hiddenTopics.forEach(name ->
+                    notes.add("the source hides topic " + name + ", so the committed offsets in it do not follow"));
+            var listed = SourceOffsets.list(source, layout, mirror.settings().groups(), failures::add, notes);
+            groups.addAll(offsets.copy(mirror, layout, listed, hiddenTopics, promoting, yields));
+            groups.addAll(offsets.hidden(mirror, source, listed.keySet(), promoting, yields));
             groups.stream()
                     .filter(group -> group.state() == SourceOffsets.State.FAILED)
                     .forEach(group -> failures.add("group " + group.name() + ": " + group.problem()));
@@ -201,7 +202,7 @@ final class MetadataSync {
             failures.add(Notes.line(e));
         }
         return new Result(
-                groups,
+                List.copyOf(groups),
                 conflicts.stream().sorted().limit(CONFLICTS_MAX).toList(),
                 notes.all(),
                 failures.isEmpty() ? null : Notes.line(failures.getFirst()));

@@ -48,6 +48,8 @@ final class SourceOffsets {
     private static final int NAME_CHARS_MAX = 1000;
     private static final String JOINED = "it has had members here, so its offsets no longer follow";
     private static final String ACTIVE = "it still has members at the source";
+    private static final String HIDDEN = "the source hides it, so its offsets here may be outdated; give the mirror's"
+            + " user the permission Describe on it, or exclude it with takhin mirror alter --groups";
     private static final int LANES_MAX = 8;
     private static final int GROUPS_PER_BATCH = 25;
 
@@ -101,7 +103,8 @@ final class SourceOffsets {
             failures.accept("a partition of " + TopicNames.CONSUMER_OFFSETS
                     + " has no leader at the source, so the offsets of its consumer groups can't be read");
         }
-        for (var broker : expression.isEmpty() ? List.<HostPort>of() : layout.brokers()) {
+        var brokers = expression.isEmpty() ? List.<HostPort>of() : layout.brokers();
+        for (var broker : brokers) {
             try {
                 var response = source.call(broker, new ListGroupsRequestData(), 4, ListGroupsResponseData.class);
                 SourceCluster.require(response.errorCode(), "the list of consumer groups");
@@ -120,12 +123,53 @@ final class SourceOffsets {
                 failures.accept(Notes.line(e));
             }
         }
+        if (!brokers.isEmpty() && groups.isEmpty() && SourcePermissions.hidesSomeGroups(source)) {
+            notes.add("the source shows no matching consumer group, but may hide some: their offsets follow only if"
+                    + " the mirror's user has the permission Describe on them");
+        }
         return groups;
+    }
+
+    /**
+     * The results for consumer groups that the source no longer lists because it hides them. They are recognized by
+     * having offsets in mirrored topics here without having had members.
+     */
+    List<Result> hidden(
+            Mirror mirror, SourceCluster source, Set<String> listed, Set<String> promoting, BooleanSupplier yields)
+            throws IOException {
+        var topics = mirror.topics(ports.backend().metadata()).stream()
+                .map(TopicState::name)
+                .collect(Collectors.toSet());
+        if (topics.isEmpty() || mirror.settings().groups().isEmpty()) {
+            return List.of();
+        }
+        var pattern = Pattern.compile(mirror.settings().groups());
+        var states = new TreeMap<String, State>();
+        for (var group : MirrorPorts.done(ports.groups().list(MirrorPorts.TIMEOUT))) {
+            var name = group.name();
+            if (!group.joined()
+                    && !listed.contains(name)
+                    && pattern.matcher(name).matches()
+                    && !yields.getAsBoolean()) {
+                var read = MirrorPorts.done(ports.groups().offsets(name, MirrorPorts.TIMEOUT)).stream()
+                        .map(offset -> offset.partition().topic())
+                        .filter(topics::contains)
+                        .toList();
+                if (!read.isEmpty()) {
+                    boolean related = promoting.isEmpty() || read.stream().anyMatch(promoting::contains);
+                    states.put(name, related ? State.FAILED : State.LOCAL);
+                }
+            }
+        }
+        return SourcePermissions.hiddenGroups(source, List.copyOf(states.keySet())).stream()
+                .map(name -> new Result(name, states.getOrDefault(name, State.FAILED), HIDDEN))
+                .toList();
     }
 
     /**
      * Copies the offsets in some topics; returns a result for each consumer group that has any, or may have, by name.
      *
+     * @param hiddenTopics the mirrored topics that the source hides, together with the offsets in them
      * @param promoting the topics that are about to be promoted, if any. A consumer group that does not read them may
      *     write them, so its offsets are copied too. It has a result only if they differ afterwards, and that never
      *     prevents the promotion
@@ -135,6 +179,7 @@ final class SourceOffsets {
             Mirror mirror,
             SourceLayout layout,
             SortedMap<String, SourceGroup> groups,
+            Set<String> hiddenTopics,
             Set<String> promoting,
             BooleanSupplier yields)
             throws IOException {
@@ -148,12 +193,13 @@ final class SourceOffsets {
         var joined = MirrorPorts.done(ports.groups().list(MirrorPorts.TIMEOUT)).stream()
                 .filter(ConsumerGroupAdmin.Group::joined)
                 .collect(Collectors.toMap(ConsumerGroupAdmin.Group::name, group -> group, (a, _) -> a));
-        var recreated = mirror.topics(ports.backend().metadata()).stream()
-                .filter(copy -> layout.topics().containsKey(copy.name()) && !layout.hasSourceOf(copy))
+        var detached = mirror.topics(ports.backend().metadata()).stream()
+                .filter(copy -> hiddenTopics.contains(copy.name())
+                        || (layout.topics().containsKey(copy.name()) && !layout.hasSourceOf(copy)))
                 .map(TopicState::name)
                 .collect(Collectors.toSet());
-        var round = new Round(
-                mirror, mirror.stopped(), topics, recreated, promoting, joined, new CopyBounds(ports, layout));
+        var round =
+                new Round(mirror, mirror.stopped(), topics, detached, promoting, joined, new CopyBounds(ports, layout));
         var batches =
                 groups.values().stream().collect(Collectors.groupingBy(SourceGroup::coordinator)).values().stream()
                         .flatMap(own -> own.stream().gather(Gatherers.windowFixed(GROUPS_PER_BATCH)))
@@ -176,14 +222,14 @@ final class SourceOffsets {
     /**
      * One run.
      *
-     * @param recreated the mirrored topics whose name another topic has at the source now
+     * @param detached the mirrored topics that the source hides, or whose name another topic has there now
      * @param joined the groups that have had members here, by name
      */
     private record Round(
             Mirror mirror,
             Set<PartitionId> stopped,
             Map<String, TopicState> topics,
-            Set<String> recreated,
+            Set<String> detached,
             Set<String> promoting,
             Map<String, ConsumerGroupAdmin.Group> joined,
             CopyBounds bounds) {}
@@ -291,7 +337,7 @@ final class SourceOffsets {
         var problem = update.difference;
         for (var partition : here.keySet()) {
             var copy = round.topics.get(partition.topic());
-            if (problem == null && round.recreated.contains(partition.topic())) {
+            if (problem == null && round.detached.contains(partition.topic())) {
                 problem = notCopied(partition.topic());
             } else if (problem == null
                     && copy != null
@@ -418,7 +464,7 @@ final class SourceOffsets {
                     && ports.backend().metadata().topic(offset.topic()).isPresent()) {
                 update.promoted.put(partition, offset.offset());
             } else if (offset.offset() >= 0
-                    && (round.recreated.contains(offset.topic()) || isLeftOut(round.mirror, offset.topic()))) {
+                    && (round.detached.contains(offset.topic()) || isLeftOut(round.mirror, offset.topic()))) {
                 update.difference = notCopied(offset.topic());
             }
         }
