@@ -51,3 +51,4 @@ configs:
   value: "604800000"
   source: default
   documentation: How long records stay.
+mirror: old

@@ -12,6 +12,8 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.admin.debug.Redaction;
 import io.takhin.common.admin.metrics.NodeMetrics;
+import io.takhin.common.admin.mirror.MirrorMethods;
+import io.takhin.common.admin.mirror.MirrorStatus;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
@@ -49,10 +51,13 @@ final class Collection {
                 answering,
                 timeout,
                 client -> client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(true), timeout))) {
-            collection.files.add(
-                    answer.reply().isPresent()
-                            ? BundleFile.json("topics.json", answer.reply().get())
-                            : BundleFile.text("topics-missing.txt", answer.problem() + "\n"));
+            collection.files.add(file("topics", answer));
+        }
+        for (var answer : clients.query(
+                answering,
+                timeout,
+                client -> client.call(MirrorMethods.STATUS, new MirrorStatus.Request(null), timeout))) {
+            collection.files.add(file("mirrors", answer));
         }
         for (var answer : clients.query(cluster.nodes(), timeout, client -> from(client, timeout))) {
             collection.add(answer);
@@ -66,6 +71,12 @@ final class Collection {
 
     List<BundleResult.Node> nodes() {
         return List.copyOf(nodes);
+    }
+
+    private static BundleFile file(String name, Answer<? extends Record> answer) throws IOException {
+        return answer.reply().isPresent()
+                ? BundleFile.json(name + ".json", answer.reply().get())
+                : BundleFile.text(name + "-missing.txt", answer.problem() + "\n");
     }
 
     private static FromNode from(AdminClient client, Duration timeout) {
@@ -116,6 +127,7 @@ final class Collection {
             Collected by takhin debug bundle from cluster %s at %s.
 
             cluster.json, topics.json    the cluster and its topics
+            mirrors.json                 the status of its mirrors
             client.txt                   the program that collected it, and its settings
             node-N/health.json           the cluster's health according to node N
             node-N/metrics.json          the metrics of node N since its start

@@ -110,13 +110,17 @@ public record TopicDescribeCommand(Clients clients) implements Command {
         for (var partition : topic.partitions()) {
             bytes += partition.sizeBytes();
         }
-        blocks.add(new Block.Fields(List.of(
+        var fields = new ArrayList<>(List.of(
                 new Field("Name", topic.name()),
                 new Field("Id", topic.id()),
                 new Field("Partitions", String.valueOf(topic.partitions().size())),
                 new Field("Replication factor", replicationFactor(topic)),
                 new Field("Created", Text.time(topic.createdAtMs())),
-                new Field("Size", Text.bytes(bytes)))));
+                new Field("Size", Text.bytes(bytes))));
+        if (topic.mirror() != null) {
+            fields.add(new Field("Mirror", topic.mirror() + " (read-only until it is promoted)"));
+        }
+        blocks.add(new Block.Fields(fields));
         blocks.add(PARTITIONS.grid(topic.partitions(), wide));
         var moving = topic.partitions().stream()
                 .filter(partition -> partition.movingTo() != null)

@@ -59,6 +59,7 @@ class DebugBundleTest {
                         BASE + "client.txt",
                         BASE + "cluster.json",
                         BASE + "topics-missing.txt",
+                        BASE + "mirrors.json",
                         BASE + "node-1/health.json",
                         BASE + "node-1/metrics.json",
                         BASE + "node-1/config.yaml",
@@ -120,7 +121,7 @@ class DebugBundleTest {
         cli.run("debug", "bundle", "--file", archive.toString());
 
         // Then
-        assertTrue(cli.err().contains("\nwriting 13 files to " + archive + ":\n  " + BASE + "README.txt  "), cli.err());
+        assertTrue(cli.err().contains("\nwriting 14 files to " + archive + ":\n  " + BASE + "README.txt  "), cli.err());
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(archive)));
         try (var files = Files.list(directory)) {
             assertEquals(List.of(archive), files.toList());

@@ -18,6 +18,8 @@ import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.metrics.ProcessMetrics;
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.admin.metrics.TopicMetrics;
+import io.takhin.common.admin.mirror.MirrorMethods;
+import io.takhin.common.admin.mirror.MirrorStatus;
 import io.takhin.common.backup.Gap;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
@@ -73,6 +75,7 @@ public final class FakeCluster implements Clients {
                 .answer(AdminMethods.METRICS, metrics("1", 62_000, 2, true))
                 .answer(AdminMethods.DEBUG_DUMP, dump("1"))
                 .fail(AdminMethods.TOPIC_LIST, AdminError.of(ErrorCode.NO_LEADER, "there is no leader"))
+                .answer(MirrorMethods.STATUS, new MirrorStatus.Reply(List.of()))
                 .answer(
                         AdminMethods.GROUP_LIST,
                         new ConsumerGroupList.Reply(

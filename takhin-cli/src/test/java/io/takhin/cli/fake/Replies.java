@@ -110,6 +110,7 @@ public final class Replies {
                 List.of(
                         new ConfigEntry("cleanup.policy", "compact", ConfigEntry.Source.TOPIC, "How old records go."),
                         new ConfigEntry(
-                                "retention.ms", "604800000", ConfigEntry.Source.DEFAULT, "How long records stay.")));
+                                "retention.ms", "604800000", ConfigEntry.Source.DEFAULT, "How long records stay.")),
+                "old");
     }
 }

@@ -12,7 +12,10 @@ public record TopicDescription(
         @Doc("The replication factor.") int replicationFactor,
         @Doc("Creation time in ms since the epoch.") long createdAtMs,
         @Doc("Its partitions, by number.") List<Partition> partitions,
-        @Doc("Its configs, by name.") List<ConfigEntry> configs) {
+        @Doc("Its configs, by name.") List<ConfigEntry> configs,
+
+        @Doc("The mirror that copies it; absent if there is none.") @Nullable
+        String mirror) {
 
     @Doc("A partition.")
     public record Partition(

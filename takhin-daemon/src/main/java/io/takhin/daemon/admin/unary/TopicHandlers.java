@@ -10,6 +10,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.TopicSummaries;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.MirrorLink;
 import io.takhin.daemon.core.metadata.PartitionMoves;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Partitions;
@@ -66,6 +67,7 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         var asked = topic.partitions().map(backend::fetchStatus).toList();
         var statuses = asked.stream().map(call::outcome).toList();
         var moves = new PartitionMoves(backend.metadata());
+        var link = topic.mirror();
         return new TopicDescription(
                 topic.name(),
                 topic.id().toString(),
@@ -74,7 +76,8 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
                 IntStream.range(0, topic.partitionCount())
                         .mapToObj(number -> partition(moves, topic, number, statuses, offline))
                         .toList(),
-                rules.effective(topic.configs()));
+                rules.effective(topic.configs()),
+                link == null || link.equals(MirrorLink.RESTORE) ? null : link.mirror());
     }
 
     /**
