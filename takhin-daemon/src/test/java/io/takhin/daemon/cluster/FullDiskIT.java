@@ -49,6 +49,8 @@ class FullDiskIT {
                     Reason.STORAGE_FULL,
                     refused(cluster.node(leader)
                             .createTopic(new NewTopic("more", 1, 3, Map.of()), ChangeOptions.DEFAULT)));
+            var offsets = new NewTopic("__consumer_offsets", 1, 3, Map.of());
+            done(cluster.node(leader).createTopic(offsets, ChangeOptions.DEFAULT));
             RaftFixture.await(
                     "the leader accepts the state of a coordinator",
                     RaftCluster.AWAIT_TIMEOUT,

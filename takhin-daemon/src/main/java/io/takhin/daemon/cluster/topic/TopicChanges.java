@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.topic;
 
+import io.takhin.daemon.core.replica.AppendOrigin;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
@@ -112,10 +113,7 @@ public final class TopicChanges {
         var command = new MetadataCommand.CreateTopic(
                         id, topic.name(), partitions, wanted, topic.configs(), clock.millis(), topic.assignment())
                 .linked(topic.mirror());
-        return grow(
-                PartitionCapacity.isReserved(topic.name(), partitions) ? 0 : partitions,
-                wanted,
-                () -> chooser.choosing(
+        Supplier<CompletableFuture<Outcome<TopicState>>> creation = () -> chooser.choosing(
                         wanted,
                         how,
                         () -> chooser.withLevelFiveGroups(command, how)
@@ -123,15 +121,22 @@ public final class TopicChanges {
                                         image -> chooser.chosen(image, wanted, partitions, command, command::in),
                                         after -> after.topic(id),
                                         how,
-                                        (reply, _) -> created(id, reply))))));
+                                        (reply, _) -> created(id, reply)))));
+        // A coordinator's topic is created by its first client, which may be the consumer that drains a full cluster.
+        return PartitionCapacity.isReserved(topic.name(), partitions)
+                ? unless(space.refusal(AppendOrigin.COORDINATOR), creation)
+                : grow(partitions, wanted, creation);
     }
 
     /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
     private <T> CompletableFuture<Outcome<T>> grow(
             int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
-        return space.refusal()
-                .or(() -> partitions == 0 ? Optional.empty() : cluster.capacityRefusal(partitions, replicas))
-                .map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
+        return unless(space.refusal()
+                .or(() -> partitions == 0 ? Optional.empty() : cluster.capacityRefusal(partitions, replicas)), request);
+    }
+
+    private static <T> CompletableFuture<Outcome<T>> unless(Optional<Rejection> refusal, Supplier<CompletableFuture<Outcome<T>>> request) {
+        return refusal.map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
                 .orElseGet(request);
     }
 
