@@ -32,7 +32,13 @@ public final class PeerRoutes {
     /** How long a peer may take for an answer or a handshake before its route is in doubt. */
     static final Duration ANSWER_TIMEOUT = Duration.ofMillis(300);
 
+    /**
+     * The first timeout of a handshake through a relay, which takes several round trips. It doubles with each search that
+     * finds no relay, so that one is found on an overloaded machine or a slow network as well.
+     */
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration RELAY_TIMEOUT_MAX = Duration.ofSeconds(8);
 
     /** On a slow machine or network, a direct handshake may take this many times as long as the relayed one did. */
     private static final int SLOWNESS_FACTOR = 3;
@@ -91,6 +97,10 @@ public final class PeerRoutes {
         return relayed;
     }
 
+    private static Duration bounded(Duration relayTimeout) {
+        return Duration.ofNanos(Math.clamp(relayTimeout.toNanos(), RELAY_TIMEOUT.toNanos(), RELAY_TIMEOUT_MAX.toNanos()));
+    }
+
     Route to(int peer) {
         return routes.computeIfAbsent(peer, Route::new);
     }
@@ -105,6 +115,7 @@ public final class PeerRoutes {
 
         // Used by the thread that has set checking.
         private int directHandshakes;
+        private Duration relayTimeout = RELAY_TIMEOUT;
         private long nextSearchNanos = System.nanoTime();
 
         private Route(int peer) {
@@ -153,7 +164,7 @@ public final class PeerRoutes {
                 if (relay != null) {
                     checkRelayed(sinceNanos, probe);
                 }
-                if (relay == null && !hasAnswered(sinceNanos) && System.nanoTime() - nextSearchNanos >= 0) {
+                if (relay == null && !hasAnswered(sinceNanos) && sinceNanos + ANSWER_TIMEOUT.toNanos() - nextSearchNanos >= 0) {
                     var candidates = relays.stream()
                             .filter(other -> other.id() != peer && to(other.id()).relay == null)
                             .limit(RELAYS_TRIED_MAX)
@@ -161,6 +172,7 @@ public final class PeerRoutes {
                     search(sinceNanos, candidates, probe);
                     if (relay == null && !candidates.isEmpty()) {
                         nextSearchNanos = System.nanoTime() + SEARCH_INTERVAL.toNanos();
+                        relayTimeout = hasAnswered(sinceNanos) ? RELAY_TIMEOUT : bounded(relayTimeout.multipliedBy(2));
                     }
                 }
             } finally {
@@ -169,7 +181,7 @@ public final class PeerRoutes {
         }
 
         private void checkRelayed(long sinceNanos, Probe probe) {
-            if (!hasAnswered(sinceNanos) && !probe.reaches(relay, RELAY_TIMEOUT) && !hasAnswered(sinceNanos)) {
+            if (!hasAnswered(sinceNanos) && !probe.reaches(relay, relayTimeout) && !hasAnswered(sinceNanos)) {
                 LOG.atInfo().addKeyValue("node", peer).log("A node is no longer reachable through its relay");
                 use(null);
                 return;
@@ -177,6 +189,7 @@ public final class PeerRoutes {
             directHandshakes = probe.reaches(null, RELAY_TIMEOUT) ? directHandshakes + 1 : 0;
             if (directHandshakes >= HANDSHAKES_TO_RETURN) {
                 LOG.atInfo().addKeyValue("node", peer).log("A node is reachable directly again");
+                relayTimeout = RELAY_TIMEOUT;
                 use(null);
             }
         }
@@ -184,7 +197,7 @@ public final class PeerRoutes {
         private void search(long sinceNanos, List<RaftMember> candidates, Probe probe) {
             for (var candidate : candidates) {
                 long startNanos = System.nanoTime();
-                boolean reached = probe.reaches(candidate, RELAY_TIMEOUT);
+                boolean reached = probe.reaches(candidate, relayTimeout);
                 if (hasAnswered(sinceNanos)) {
                     return;
                 }
@@ -196,6 +209,7 @@ public final class PeerRoutes {
                                 .addKeyValue("node", peer)
                                 .addKeyValue("relay", candidate.id())
                                 .log("The link to a node has failed; another member relays its connections");
+                        relayTimeout = bounded(timeout.compareTo(relayTimeout) > 0 ? timeout : relayTimeout);
                         use(candidate);
                     }
                     return;

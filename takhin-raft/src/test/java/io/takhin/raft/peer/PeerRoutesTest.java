@@ -1,5 +1,6 @@
 package io.takhin.raft.peer;
 
+import java.util.concurrent.TimeUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -96,6 +97,20 @@ class PeerRoutesTest {
         // Then
         assertEquals(Map.of(2, 3), flapping);
         assertEquals(Map.of(), routes.relayed());
+    }
+
+    @Test
+    void findsAndKeepsARelayWhoseHandshakesAreSlow() {
+        // Given
+        PeerRoutes.Probe slow = (relay, timeout) -> relay != null && timeout.toSeconds() >= 3;
+
+        // When
+        for (int hour = 0; hour < 4; hour++) {
+            routes.to(2).check(System.nanoTime() + TimeUnit.HOURS.toNanos(hour), MEMBERS, slow);
+        }
+
+        // Then
+        assertEquals(Map.of(2, 3), routes.relayed());
     }
 
     @Test
