@@ -33,8 +33,8 @@ public final class PeerRoutes {
     static final Duration ANSWER_TIMEOUT = Duration.ofMillis(300);
 
     /**
-     * The first timeout of a handshake through a relay, which takes several round trips. It doubles with each search that
-     * finds no relay, so that one is found on an overloaded machine or a slow network as well.
+     * The first timeout of a handshake through a relay, which takes several round trips. It doubles with each search
+     * that finds no relay, so that one is found on an overloaded machine or a slow network as well.
      */
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(1);
 
@@ -98,7 +98,8 @@ public final class PeerRoutes {
     }
 
     private static Duration bounded(Duration relayTimeout) {
-        return Duration.ofNanos(Math.clamp(relayTimeout.toNanos(), RELAY_TIMEOUT.toNanos(), RELAY_TIMEOUT_MAX.toNanos()));
+        return Duration.ofNanos(
+                Math.clamp(relayTimeout.toNanos(), RELAY_TIMEOUT.toNanos(), RELAY_TIMEOUT_MAX.toNanos()));
     }
 
     Route to(int peer) {
@@ -164,7 +165,9 @@ public final class PeerRoutes {
                 if (relay != null) {
                     checkRelayed(sinceNanos, probe);
                 }
-                if (relay == null && !hasAnswered(sinceNanos) && sinceNanos + ANSWER_TIMEOUT.toNanos() - nextSearchNanos >= 0) {
+                if (relay == null
+                        && !hasAnswered(sinceNanos)
+                        && sinceNanos + ANSWER_TIMEOUT.toNanos() - nextSearchNanos >= 0) {
                     var candidates = relays.stream()
                             .filter(other -> other.id() != peer && to(other.id()).relay == null)
                             .limit(RELAYS_TRIED_MAX)

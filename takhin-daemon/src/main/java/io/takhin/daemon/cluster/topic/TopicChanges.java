@@ -1,6 +1,5 @@
 package io.takhin.daemon.cluster.topic;
 
-import io.takhin.daemon.core.replica.AppendOrigin;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.then;
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
@@ -19,6 +18,7 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorChange;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.ChangeOptions;
@@ -114,14 +114,14 @@ public final class TopicChanges {
                         id, topic.name(), partitions, wanted, topic.configs(), clock.millis(), topic.assignment())
                 .linked(topic.mirror());
         Supplier<CompletableFuture<Outcome<TopicState>>> creation = () -> chooser.choosing(
-                        wanted,
-                        how,
-                        () -> chooser.withLevelFiveGroups(command, how)
-                                .thenCompose(whenDone(_ -> run(
-                                        image -> chooser.chosen(image, wanted, partitions, command, command::in),
-                                        after -> after.topic(id),
-                                        how,
-                                        (reply, _) -> created(id, reply)))));
+                wanted,
+                how,
+                () -> chooser.withLevelFiveGroups(command, how)
+                        .thenCompose(whenDone(_ -> run(
+                                image -> chooser.chosen(image, wanted, partitions, command, command::in),
+                                after -> after.topic(id),
+                                how,
+                                (reply, _) -> created(id, reply)))));
         // A coordinator's topic is created by its first client, which may be the consumer that drains a full cluster.
         return PartitionCapacity.isReserved(topic.name(), partitions)
                 ? unless(space.refusal(AppendOrigin.COORDINATOR), creation)
@@ -131,12 +131,16 @@ public final class TopicChanges {
     /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
     private <T> CompletableFuture<Outcome<T>> grow(
             int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
-        return unless(space.refusal()
-                .or(() -> partitions == 0 ? Optional.empty() : cluster.capacityRefusal(partitions, replicas)), request);
+        return unless(
+                space.refusal()
+                        .or(() -> partitions == 0 ? Optional.empty() : cluster.capacityRefusal(partitions, replicas)),
+                request);
     }
 
-    private static <T> CompletableFuture<Outcome<T>> unless(Optional<Rejection> refusal, Supplier<CompletableFuture<Outcome<T>>> request) {
-        return refusal.map(rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
+    private static <T> CompletableFuture<Outcome<T>> unless(
+            Optional<Rejection> refusal, Supplier<CompletableFuture<Outcome<T>>> request) {
+        return refusal.map(
+                        rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
                 .orElseGet(request);
     }
 
