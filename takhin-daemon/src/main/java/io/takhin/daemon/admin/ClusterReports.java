@@ -18,6 +18,7 @@ import io.takhin.daemon.core.placement.ReplicaOutlook;
 import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.ListenerMismatch;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.log.PartitionStatus;
 import java.time.Duration;
@@ -48,6 +49,8 @@ public record ClusterReports(
 
     private static final String QUORUM_LOST =
             "most voters are unreachable; start them, or if their data is lost see: takhin recover inspect --help";
+    private static final String DATA_GROUP_LOST =
+            "some partitions have lost most of their replicas; see them and the next step with: takhin health";
 
     /** The description of the cluster. */
     public ClusterInfo info() {
@@ -88,17 +91,33 @@ public record ClusterReports(
     }
 
     /**
-     * The error with a hint to {@code takhin recover} if it is due to a lost quorum, which may be the loss of disks.
+     * The error with another hint if it may be due to a lost quorum of the metadata group or of a data group. Waiting
+     * does not help then.
      */
     AdminError explained(AdminError error) {
-        boolean possible = error.code() == ErrorCode.NO_LEADER || error.code() == ErrorCode.DEADLINE;
-        if (!possible || !isQuorumLost()) {
+        if (error.code() != ErrorCode.NO_LEADER && error.code() != ErrorCode.DEADLINE) {
             return error;
         }
+        if (isQuorumLost()) {
+            return withCause(error, QUORUM_LOST);
+        }
+        // The request may not have needed that data group, so a more specific hint stays.
+        boolean vague = error.hint() == null
+                || error.hint().equals(Rejections.WAIT_READY)
+                || error.applied() == Applied.UNKNOWN;
+        return vague && isDataGroupLost() ? withCause(error, DATA_GROUP_LOST) : error;
+    }
+
+    private static AdminError withCause(AdminError error, String cause) {
         return error.withHint(
-                error.applied() == Applied.UNKNOWN && error.hint() != null
-                        ? error.hint() + "; " + QUORUM_LOST
-                        : QUORUM_LOST);
+                error.applied() == Applied.UNKNOWN && error.hint() != null ? error.hint() + "; " + cause : cause);
+    }
+
+    private boolean isDataGroupLost() {
+        var view = state.cluster();
+        return view.ready()
+                && view.problems().stream()
+                        .anyMatch(problem -> problem.code().equals(NodeCondition.Problem.QUORUM_LOST));
     }
 
     private String withNextStep(String problem) {

@@ -8,6 +8,9 @@ import java.util.List;
 /** Maps rejections to errors of the admin RPC. */
 public final class Rejections {
 
+    /** The hint for a request that can succeed later. */
+    static final String WAIT_READY = "wait for it with: takhin wait ready";
+
     private Rejections() {}
 
     /** The error for a rejection. Nothing was changed. */
@@ -33,8 +36,7 @@ public final class Rejections {
                 AdminError.of(ErrorCode.CONFLICT, message).withHint("see its progress with: takhin members");
             case ALREADY_FORMATTED -> AdminError.of(ErrorCode.CONFLICT, message);
             case NOT_LEADER -> AdminError.of(ErrorCode.NO_LEADER, message);
-            case NOT_READY ->
-                AdminError.of(ErrorCode.NO_LEADER, message).withHint("wait for it with: takhin wait ready");
+            case NOT_READY -> AdminError.of(ErrorCode.NO_LEADER, message).withHint(WAIT_READY);
             case RECORD_TOO_LARGE -> AdminError.of(ErrorCode.BAD_DATA, message).withHint(sizeHint(message));
             case CORRUPT_BATCH, INVALID_RECORD, INVALID_TIMESTAMP, UNSUPPORTED_FORMAT ->
                 AdminError.of(ErrorCode.BAD_DATA, message);

@@ -172,7 +172,7 @@ record ClusterStatus(
     private Optional<NodeCondition.Problem> lostMajority(DataGroupPlacement placement) {
         return ReplicaSet.of(placement, locations.of(placement.group()).members(), monitor::alive, this::isMember)
                 .lostMajority()
-                .map(lost -> new NodeCondition.Problem("quorum-lost", lost.text()));
+                .map(lost -> new NodeCondition.Problem(NodeCondition.Problem.QUORUM_LOST, lost.text()));
     }
 
     private String notReady() {

@@ -143,7 +143,7 @@ public final class RaftBackend implements Backend {
         this.changes = new MetadataChanges(groups);
         this.topics = new TopicChanges(options, ports, groups, changes, placement, member, environment.topicIds());
         var partitions = new PartitionLookup(groups, catchUp);
-        this.elsewhere = new RemotePartitions(member.locations(), ids, peers);
+        this.elsewhere = new RemotePartitions(groups::image, member.locations(), ids, peers);
         this.appends = new PartitionAppends(partitions, elsewhere, ports);
         this.requests = new PartitionRequests(partitions, elsewhere, threads, ports);
         this.views = new PartitionViews(partitions, member.locations());

@@ -30,6 +30,9 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
      */
     public record Problem(String code, String text) {
 
+        /** The code of a data group that has lost most of its replicas. */
+        public static final String QUORUM_LOST = "quorum-lost";
+
         private static final String STORAGE = "storage-";
         private static final String OFFLINE = "replica-offline";
     }

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.error.AdminError;
+import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
+import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.port.NodeCondition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,24 @@ class ClusterReportsTest {
         // Then
         assertTrue(notReady().message().contains(NEXT_STEP), notReady().message());
         assertTrue(String.valueOf(explained.hint()).contains(NEXT_STEP), explained.hint());
+    }
+
+    @Test
+    void pointsToTheHealthInsteadOfWaitingWhenADataGroupIsLost() {
+        // Given
+        backend.problems = List.of(new NodeCondition.Problem("quorum-lost", "data-3 has lost 2 of its 3 replicas"));
+        var lost = "some partitions have lost most of their replicas; see them and the next step with: takhin health";
+        var notReady = Rejections.error(new Rejection(Rejection.Reason.NOT_READY, "no leader"));
+        var specific = AdminError.of(ErrorCode.DEADLINE, "still moving").withHint("run it again");
+
+        // Then
+        assertEquals(lost, reports.explained(notReady).hint());
+        assertEquals(
+                lost, reports.explained(Call.unknown("timed out", Applied.NO)).hint());
+        assertEquals(
+                "check whether the change was made, then retry; " + lost,
+                reports.explained(Call.unknown("timed out", Applied.UNKNOWN)).hint());
+        assertEquals(specific, reports.explained(specific));
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.OneNodeAdmin;
 import io.takhin.daemon.port.ProducerIdBlock;
 import io.takhin.daemon.port.Subscription;
@@ -41,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,6 +62,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether two of three voters are unreachable. */
     volatile boolean quorumLost;
+
+    /** The problems of the cluster that the node reports. */
+    volatile List<NodeCondition.Problem> problems = List.of();
 
     /** The Raft groups that the node reports. */
     volatile List<RaftGroup> raftGroups = List.of();
@@ -249,7 +254,9 @@ public final class FakeBackend implements Backend {
                 ready ? OptionalInt.of(1) : OptionalInt.empty(),
                 nodes(),
                 ready,
-                ready ? "" : "opening logs: 3 of 10");
+                ready ? "" : "opening logs: 3 of 10",
+                problems,
+                Set.of());
         return electing || starting ? view.notReady("no leader of data-2") : view;
     }
 

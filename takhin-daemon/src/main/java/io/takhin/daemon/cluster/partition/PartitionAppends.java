@@ -74,7 +74,10 @@ public final class PartitionAppends {
         }
         var group = open.group();
         if (request.leaderOnly() && !group.leads() && !group.takesOver()) {
-            return refused(new Rejection(Reason.NOT_LEADER, "this node does not lead partition " + id));
+            return refused(new Rejection(
+                    Reason.NOT_LEADER,
+                    "this node does not lead partition "
+                            + partitions.groups().image().nameOf(id)));
         }
         var full = space.refusal(request.origin());
         if (full.isPresent() && group.leads()) {

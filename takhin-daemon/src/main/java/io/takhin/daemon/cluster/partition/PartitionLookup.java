@@ -62,7 +62,8 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
                 .map(group -> open(id, assigned, group))
                 .orElseGet(() -> Outcome.reject(
                         Reason.NOT_LEADER,
-                        "this node has no replica of partition " + id + ": send the request to its leader"));
+                        "this node has no replica of partition "
+                                + groups.image().nameOf(id) + ": send the request to its leader"));
     }
 
     private Outcome<Open> open(PartitionId id, Assigned assigned, DataGroupMember group) {
@@ -70,12 +71,12 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
         if (problem.isPresent()) {
             return Outcome.reject(
                     Reason.STORAGE_FAILED,
-                    "the replica of " + assigned.topic.name() + "-" + id.partition() + " on this node is offline: "
-                            + problem.get());
+                    "the replica of " + groups.image().nameOf(id) + " on this node is offline: " + problem.get());
         }
         var log = groups.replicas().online(id);
         if (log.isEmpty() || !group.machine().image().has(id)) {
-            return Outcome.reject(Reason.NOT_READY, "partition " + id + " is being opened; try again");
+            return Outcome.reject(
+                    Reason.NOT_READY, "partition " + groups.image().nameOf(id) + " is being opened; try again");
         }
         return Outcome.done(new Open(assigned.topic, group, log.get()));
     }

@@ -12,6 +12,7 @@ import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.LeaderReply;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
@@ -24,10 +25,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards requests for partitions that have no replica on this node to their leaders. Thread-safe; does not block. */
-public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, Peers peers) {
+public record RemotePartitions(
+        Supplier<MetadataImage> metadata, DataGroupLocations locations, RaftGroupIds ids, Peers peers) {
 
     private static final long SIZES_MS = 1000;
 
@@ -67,19 +70,21 @@ public record RemotePartitions(DataGroupLocations locations, RaftGroupIds ids, P
                         peers.query(ids.data(group), leader, request)
                                 .handle((answer, failure) -> failure == null
                                         ? ProposalReply.read(answer).map(read)
-                                        : RemotePartitions.<T>unanswered(id, leader, failure.getMessage())),
+                                        : this.<T>unanswered(id, leader, failure.getMessage())),
                         leader.id(),
                         () -> locations.of(group).leader(),
                         unanswered(id, leader, "it has lost its leadership"),
                         peers.time()))
-                .orElseGet(() -> CompletableFuture.completedFuture(
-                        Outcome.reject(Reason.NOT_READY, "no leader of partition " + id + " is known; try again")));
+                .orElseGet(() -> CompletableFuture.completedFuture(Outcome.reject(
+                        Reason.NOT_READY,
+                        "no leader of partition " + metadata.get().nameOf(id) + " is known; try again")));
     }
 
-    private static <T> Outcome<T> unanswered(PartitionId id, RaftMember leader, @Nullable String reason) {
+    private <T> Outcome<T> unanswered(PartitionId id, RaftMember leader, @Nullable String reason) {
         return Outcome.reject(
                 Reason.NOT_READY,
-                "node " + leader.id() + ", which leads partition " + id + ", did not answer: " + reason);
+                "node " + leader.id() + ", which leads partition "
+                        + metadata.get().nameOf(id) + ", did not answer: " + reason);
     }
 
     /**

@@ -198,7 +198,10 @@ public final class Verification {
             Thread.currentThread().interrupt();
             throw late(e);
         } catch (ExecutionException | TimeoutException e) {
-            throw late(e);
+            throw TakhinException.of(
+                    ErrorCode.DEADLINE,
+                    "node " + leader.id() + ", which leads " + group.name() + ", did not answer in time",
+                    e);
         }
     }
 

@@ -182,6 +182,13 @@ public final class MetadataImage {
                 .map(topic -> topic.groups().get(id.partition()));
     }
 
+    /** The name of a partition in messages, such as {@code orders-3}. It has the topic's id if that is unknown. */
+    public String nameOf(PartitionId id) {
+        return topic(id.topicId())
+                .map(topic -> topic.name() + "-" + id.partition())
+                .orElseGet(id::toString);
+    }
+
     /** The length of the configs of all topics, names and values, in characters. Counted once for each image. */
     public long configChars() {
         long known = configChars;

@@ -40,6 +40,18 @@ class MetadataImageTest {
     }
 
     @Test
+    void namesAPartitionByItsTopicIfThatExists() {
+        // Given
+        var orders = topic(1, "orders");
+        var id = orders.partition(0);
+
+        // Then
+        assertEquals(
+                "orders-0", MetadataImage.EMPTY.with(new TopicCreated(orders)).nameOf(id));
+        assertEquals(orders.id() + "-0", MetadataImage.EMPTY.nameOf(id));
+    }
+
+    @Test
     void listsTopicsByName() {
         // When
         var image = MetadataImage.EMPTY.with(List.of(new TopicCreated(topic(1, "b")), new TopicCreated(topic(2, "a"))));
