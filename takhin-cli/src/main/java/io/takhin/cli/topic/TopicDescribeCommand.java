@@ -35,13 +35,13 @@ public record TopicDescribeCommand(Clients clients) implements Command {
             .left("LEADER", partition -> Objects.requireNonNullElse(partition.leader(), "none"))
             .left("REPLICAS", partition -> String.join(",", partition.replicas()))
             .left("IN-SYNC", partition -> String.join(",", partition.inSync()))
-            .right("START", Partition::startOffset)
-            .right("END", Partition::endOffset)
-            .right("SIZE", partition -> Text.bytes(partition.sizeBytes()))
-            .wideRight("STABLE", Partition::stableOffset)
+            .right("START", partition -> ifKnown(partition, partition.startOffset()))
+            .right("END", partition -> ifKnown(partition, partition.endOffset()))
+            .right("SIZE", partition -> ifKnown(partition, Text.bytes(partition.sizeBytes())))
+            .wideRight("STABLE", partition -> ifKnown(partition, partition.stableOffset()))
             .wideRight("EPOCH", Partition::leaderEpoch)
             .wideRight("GROUP", Partition::group)
-            .wideRight("BYTES", Partition::sizeBytes);
+            .wideRight("BYTES", partition -> ifKnown(partition, partition.sizeBytes()));
 
     private static final Table<Partition> MOVING = new Table<Partition>()
             .right("PARTITION", Partition::partition)
@@ -104,19 +104,33 @@ public record TopicDescribeCommand(Clients clients) implements Command {
                 : String.valueOf(topic.replicationFactor());
     }
 
+    /** Whether a replica has reported the offsets and the size. */
+    private static boolean isKnown(Partition partition) {
+        return partition.endOffset() >= 0;
+    }
+
+    private static Object ifKnown(Partition partition, Object value) {
+        return isKnown(partition) ? value : "-";
+    }
+
+    private static String size(TopicDescription topic) {
+        var size = Text.bytes(
+                topic.partitions().stream().mapToLong(Partition::sizeBytes).sum());
+        long unknown = topic.partitions().stream()
+                .filter(partition -> !isKnown(partition))
+                .count();
+        return unknown == 0 ? size : size + ", without " + Text.count(unknown, "unavailable partition");
+    }
+
     private static List<Block> layout(TopicDescription topic, boolean wide) {
         var blocks = new ArrayList<Block>();
-        long bytes = 0;
-        for (var partition : topic.partitions()) {
-            bytes += partition.sizeBytes();
-        }
         var fields = new ArrayList<>(List.of(
                 new Field("Name", topic.name()),
                 new Field("Id", topic.id()),
                 new Field("Partitions", String.valueOf(topic.partitions().size())),
                 new Field("Replication factor", replicationFactor(topic)),
                 new Field("Created", Text.time(topic.createdAtMs())),
-                new Field("Size", Text.bytes(bytes))));
+                new Field("Size", size(topic))));
         if (topic.mirror() != null) {
             fields.add(new Field("Mirror", topic.mirror() + " (read-only until it is promoted)"));
         }

@@ -10,6 +10,9 @@ import { Table } from './table.js';
 
 const { h } = preact;
 
+/** A cell that is empty while no replica reports the partition's offsets and size. */
+const ifKnown = cell => partition => (partition.endOffset < 0 ? '' : cell(partition));
+
 const PARTITIONS = [
   { head: 'Partition', class: 'right w6', cell: partition => partition.partition },
   { head: 'Leader', class: 'right w5', cell: partition => partition.leader ?? h('span', { class: 'problem' }, 'none') },
@@ -21,9 +24,9 @@ const PARTITIONS = [
         ? h('span', { class: 'problem' }, partition.inSync.join(', ') || 'none')
         : partition.inSync.join(', '),
   },
-  { head: 'Start', class: 'right wide w8', cell: partition => partition.startOffset },
-  { head: 'End', class: 'right w8', cell: partition => partition.endOffset },
-  { head: 'Size', class: 'right wide w7', cell: partition => bytes(partition.sizeBytes) },
+  { head: 'Start', class: 'right wide w8', cell: ifKnown(partition => partition.startOffset) },
+  { head: 'End', class: 'right w8', cell: ifKnown(partition => partition.endOffset) },
+  { head: 'Size', class: 'right wide w7', cell: ifKnown(partition => bytes(partition.sizeBytes)) },
 ];
 
 const CONFIGS = [
