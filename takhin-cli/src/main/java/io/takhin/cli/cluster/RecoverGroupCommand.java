@@ -59,7 +59,7 @@ public record RecoverGroupCommand(Clients clients) implements Command {
 
     private static String line(ClusterRecoverGroup.Reply reply) {
         return Text.count(reply.partitions(), "partition") + " of " + reply.group()
-                + (reply.dryRun() ? " would continue" : " continue")
+                + (reply.dryRun() ? " would continue" : reply.partitions() == 1 ? " continues" : " continue")
                 + (reply.node() == null ? " without records" : " with the data of node " + reply.node()) + " in "
                 + reply.replacement();
     }
