@@ -66,9 +66,9 @@ public record WaitCommand(Clients clients) implements Command {
                         + " command can be started before the daemon. Exits 0 when the condition holds, or 9 with"
                         + " the last observed state.")
                 .details("ready: the node that answers is ready. leader: the metadata group has a leader with a"
-                        + " majority. members=N: exactly N members are alive. in-sync: no replica lags. topic=NAME: the"
-                        + " topic exists and every partition has a leader. caught-up=ID: that node is alive and has no"
-                        + " lag.")
+                        + " majority. members=N: exactly N members are alive. in-sync: no replica lags or is missing;"
+                        + " partitions may still be moving to other nodes. topic=NAME: the topic exists and every"
+                        + " partition has a leader. caught-up=ID: that node is alive and has no lag.")
                 .arguments(CONDITION)
                 .example("takhin wait ready --timeout 1m", "after starting the daemon")
                 .example("takhin wait topic=orders", "before starting a consumer")
