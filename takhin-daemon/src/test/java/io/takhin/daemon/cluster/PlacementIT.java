@@ -18,6 +18,7 @@ import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.DataGroupRecovery;
@@ -30,6 +31,7 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
+import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.log.PartitionReplicas;
@@ -381,6 +383,65 @@ class PlacementIT {
                     "the removal of the old replica",
                     TIMEOUT,
                     () -> node.localRaftGroups().data(parent.group()).isEmpty());
+        }
+    }
+
+    @Test
+    void aDataGroupThatIsBeingReplacedAcceptsNoRecordsWhenItsMajorityReturns() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 5, 5)) {
+            // Given: the survivor stopped when the recovery had begun, and the lost nodes are back
+            var topic = create(cluster, "orders", 10);
+            awaitPlaced(cluster, topic, 5);
+            cluster.node(2).admin().balance(new ClusterBalance.Request(false, true), TIMEOUT);
+            write(cluster, topic, "a");
+            var lost = onNodes4And5(cluster);
+            int survivor = lost.nodes().getFirst();
+            var partition = cluster.node(4)
+                    .metadata()
+                    .topic("orders")
+                    .orElseThrow()
+                    .partitions()
+                    .filter(id -> cluster.node(4).metadata().groupOf(id).orElseThrow() == lost.group())
+                    .findFirst()
+                    .orElseThrow();
+            awaitValues(List.of("0=a"), cluster.node(survivor), partition);
+            cluster.stop(survivor);
+            var metadata = new MetadataClient(cluster.node(4).localRaftGroups().metadata());
+            metadata.refresh(TIMEOUT);
+            var seed = new DataGroupSeed(List.of(new NodeAddress(survivor, cluster.address(survivor))), 1_000_000);
+            var next =
+                    DataGroupPlacement.first(metadata.image().dataGroups(), List.of(survivor), 3, seed, lost.group());
+            metadata.command(new MetadataCommand.ReplaceGroup(next, null, null), TIMEOUT);
+
+            // When
+            for (var node : cluster.nodes().values()) {
+                done(node.refresh(TIMEOUT));
+                var outcome = node.append(partition, durable(batch("lost"))).join();
+
+                // Then
+                assertTrue(outcome instanceof Outcome.Rejected<Appended>, outcome::toString);
+                assertTrue(node.member().locations().of(lost.group()).leader().isEmpty());
+            }
+
+            // When: a node that does not know of the recovery yet sends an entry to a replica
+            var submitted = cluster.node(4)
+                    .localRaftGroups()
+                    .data(lost.group())
+                    .orElseThrow()
+                    .propose(DataGroup.toBytes(
+                            new DataCommand.RaiseFeatureLevel(metadata.image().featureLevel(), null)))
+                    .join();
+
+            // Then
+            assertTrue(submitted.toString().contains("is being replaced"), submitted::toString);
+
+            // When
+            var node = cluster.startNode(survivor);
+            cluster.awaitReady();
+            write(cluster, topic, "b");
+
+            // Then
+            awaitValues(List.of("0=a", "1=b"), node, partition);
         }
     }
 

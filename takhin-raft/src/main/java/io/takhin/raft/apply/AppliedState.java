@@ -73,6 +73,9 @@ public final class AppliedState {
      */
     private LogPosition included = LogPosition.START;
 
+    /** Whether the state is final, see {@link #applyAhead}. */
+    private boolean sealed;
+
     /** Whether the snapshot of the last installed state could not be written. */
     private boolean isUnwritten;
 
@@ -132,11 +135,11 @@ public final class AppliedState {
         }
     }
 
-    /** Applies an entry and returns the reply; empty if the machine already has the entry. */
+    /** Applies an entry and returns the reply; empty if the machine already has the entry, or its state is final. */
     public Optional<byte[]> apply(LogPosition at, ByteBuffer entry) throws IOException {
         lockState();
         try {
-            if (at.index() <= included.index()) {
+            if (sealed || at.index() <= included.index()) {
                 return Optional.empty();
             }
             // If an installation failed half-way, the leader continues with log entries instead.
@@ -191,9 +194,15 @@ public final class AppliedState {
         }
     }
 
-    /** Applies the entries of the log up to an index that are not known to be committed; Ratis skips them later. */
+    /**
+     * Applies the entries of the log up to an index that are not known to be committed, and makes the state final.
+     * Another Raft group continues from it, so entries and snapshots of a leader that returns are ignored.
+     */
     void applyAhead(RaftGroupMachine.History log, long lastIndex) throws IOException {
         exclusively(() -> {
+            if (sealed) {
+                return;
+            }
             // No leader completes an installation any more, and no snapshot could be taken of its state.
             abandonInstall();
             for (long index = last.index() + 1; index <= lastIndex; index++) {
@@ -206,6 +215,7 @@ public final class AppliedState {
                 }
             }
             parts.close();
+            sealed = true;
         });
     }
 
@@ -216,7 +226,7 @@ public final class AppliedState {
     public boolean passed(LogPosition at) {
         lockState();
         try {
-            if (at.index() <= included.index()) {
+            if (sealed || at.index() <= included.index()) {
                 return false;
             }
             advance(at);
@@ -298,6 +308,9 @@ public final class AppliedState {
         var snapshot = machine.newestSnapshot(leader);
         lockState();
         try {
+            if (sealed) {
+                throw new IOException("the Raft group is being replaced");
+            }
             copying = true;
         } finally {
             lock.unlock();

@@ -234,8 +234,9 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Applies all entries in the log, committed or not. Callers may use this only for a Raft group that has permanently
-     * lost its majority and is being replaced, because this replica may diverge from the others. Blocks.
+     * Applies all entries in the log, committed or not, and none after them. Callers may use this only for a Raft group
+     * that has permanently lost its majority and is being replaced, because this replica may diverge from the others.
+     * Blocks.
      */
     public void applyUncommitted() throws IOException {
         state.applyAhead(history(), logEnd().index());

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.IntPredicate;
 
 /** A data group on this node; appends to its partitions are submitted here. Thread-safe. */
 public final class DataGroupMember extends RaftGroupMember<DataGroup> {
@@ -38,6 +39,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     private final Signals signals;
     private final Replicas replicas;
     private final ProducerMemory producers;
+    private final IntPredicate replaced;
     private final ProducerStarts starts = new ProducerStarts(time()::nanoTime);
     private volatile long electedNanos = time().nanoTime();
     private volatile long leaderNanos = electedNanos;
@@ -50,11 +52,13 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             Clock clock,
             Signals signals,
             Replicas replicas,
-            ProducerMemory producers) {
+            ProducerMemory producers,
+            IntPredicate replaced) {
         super(replica, node, peers);
         this.signals = signals;
         this.replicas = replicas;
         this.producers = producers;
+        this.replaced = replaced;
         this.proposer = new Proposer(
                 name(),
                 this::submit,
@@ -79,6 +83,11 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     @Override
     public boolean isGivenUp() {
         return machine().copies().hasEnded();
+    }
+
+    @Override
+    boolean isReplaced() {
+        return replaced.test(number());
     }
 
     /** The {@link #electorate} with the index of its configuration. */

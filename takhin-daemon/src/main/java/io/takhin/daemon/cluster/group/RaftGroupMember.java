@@ -112,7 +112,20 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
 
     /** Appends a checked entry to the log of this node's replica, which must lead. */
     public final CompletableFuture<Outcome<byte[]>> submit(ByteBuffer entry) {
-        return submitEntry(entry).thenApply(RaftGroupMember::outcome);
+        if (isReplaced()) {
+            return CompletableFuture.completedFuture(Outcome.reject(Reason.NOT_LEADER, name() + " is being replaced"));
+        }
+        return submitEntry(entry)
+                .thenApply(submitted ->
+                        isReplaced() ? new Outcome.Unknown<>(name() + " is being replaced") : outcome(submitted));
+    }
+
+    /**
+     * Whether the metadata has given up this Raft group. It can still elect a leader if lost nodes return, but what it
+     * commits then may never reach its replacement, and must not be acknowledged.
+     */
+    boolean isReplaced() {
+        return false;
     }
 
     private static Outcome<byte[]> outcome(Submitted submitted) {

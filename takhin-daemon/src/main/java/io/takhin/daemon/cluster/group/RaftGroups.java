@@ -66,7 +66,15 @@ public final class RaftGroups {
                         .toList());
         this.metadata = new RaftGroupMember<>(replicas.metadata(), node, peers);
         this.members = replica -> new DataGroupMember(
-                replica, node, peers, proposers, clock, replicas.signals(), replicas.replicas(), producers);
+                replica,
+                node,
+                peers,
+                proposers,
+                clock,
+                replicas.signals(),
+                replicas.replicas(),
+                producers,
+                number -> image().control().isGivenUp(number));
         replicas.data().forEach(this::add);
 
         this.replicas = replicas.replicas();

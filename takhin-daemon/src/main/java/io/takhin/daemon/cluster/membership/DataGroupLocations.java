@@ -174,6 +174,9 @@ public final class DataGroupLocations {
 
     /** The leader of a data group, with its address. */
     public Optional<RaftMember> leader(int number) {
+        if (groups.image().control().isGivenUp(number)) {
+            return Optional.empty();
+        }
         return groups.serving(number)
                 .flatMap(RaftReplica::leaderMember)
                 .or(() -> reports.of(number)
@@ -208,6 +211,10 @@ public final class DataGroupLocations {
                 .map(this::own)
                 .or(() -> reports.of(number).map(this::location))
                 .orElseGet(() -> unreported(number));
+        if (groups.image().control().isGivenUp(number)) {
+            // Lost nodes that return may elect a leader, which accepts nothing.
+            location = new Location(OptionalInt.empty(), location.term, location.members, location.inSync);
+        }
         return location.leader.isEmpty() && groups.image().control().isPlaced()
                 ? leaderless(number, location)
                 : location;

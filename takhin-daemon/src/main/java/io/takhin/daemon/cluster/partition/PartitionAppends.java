@@ -49,7 +49,7 @@ public final class PartitionAppends {
     /** Completes when a majority has the batches on disk and the leader has applied them. */
     public CompletableFuture<Outcome<Appended>> append(PartitionId id, AppendRequest request) {
         return then(
-                partitions.assigned(id),
+                partitions.assigned(id).flatMap(assigned -> writable(id, assigned)),
                 assigned -> request.leaderOnly() || partitions.isHere(id, assigned)
                         ? then(
                                 partitions.open(id, assigned),
@@ -60,6 +60,14 @@ public final class PartitionAppends {
                                 new AppendEntry.Item(id, request.origin(), request.batches()),
                                 FeatureLevel.OLDEST,
                                 elsewhere.client(assigned.number())));
+    }
+
+    /** The leader of a data group that is being replaced may have just returned, and not know that yet. */
+    private Outcome<PartitionLookup.Assigned> writable(PartitionId id, PartitionLookup.Assigned assigned) {
+        var image = partitions.groups().image();
+        return image.control().isGivenUp(assigned.number())
+                ? Outcome.reject(Reason.NOT_LEADER, "partition " + image.nameOf(id) + " moves to another data group")
+                : Outcome.done(assigned);
     }
 
     private CompletableFuture<Outcome<Appended>> append(

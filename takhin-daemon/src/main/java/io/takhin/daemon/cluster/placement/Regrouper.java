@@ -39,6 +39,8 @@ import java.util.Optional;
  * be lost. Such a source can't commit a release, so the state is taken from its surviving replica instead. Transactions
  * that are open in that state are marked as in doubt, because some of their records or their markers may be among the
  * lost ones. A partition that the survivor has in none of its replicas continues empty: all of its records are lost.
+ * Lost nodes may return meanwhile, so the source acknowledges nothing once it is given up, and the survivor applies
+ * nothing after its state was taken.
  *
  * @param groups sends requests to the data groups
  */

@@ -85,6 +85,11 @@ public record ClusterControl(
         return placement().group(group);
     }
 
+    /** Whether a data group is retired, or is being replaced after the loss of its majority. */
+    public boolean isGivenUp(int group) {
+        return placed(group).filter(DataGroupPlacement::isGivenUp).isPresent();
+    }
+
     /** Whether the replicas of a node move to other nodes. */
     public boolean isEmptied(int node) {
         return placement().emptied().contains(node);

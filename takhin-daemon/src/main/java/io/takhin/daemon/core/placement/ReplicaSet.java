@@ -62,7 +62,12 @@ public record ReplicaSet(
                         + ", or if "
                         + (unreachable.size() == 1 ? "its disk is" : "their disks are")
                         + " lost, run takhin recover group " + name()
-                        + (survivor ? "" : " --allow-empty, which gives up its records")));
+                        + (survivor ? "" : " --allow-empty, which gives up its records" + unlessInParent())));
+    }
+
+    /** A data group that has not taken over its partitions yet can be recovered from the replicas of its parent. */
+    private String unlessInParent() {
+        return placement.parent() == null ? "" : " unless a running node has them in data-" + placement.parent();
     }
 
     /**
