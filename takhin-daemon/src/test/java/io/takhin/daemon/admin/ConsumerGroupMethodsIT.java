@@ -178,6 +178,7 @@ class ConsumerGroupMethodsIT {
 
         // Then
         assertEquals(ErrorCode.NOT_FOUND, refused.error().code());
+        assertEquals("topic \"t\" has no partition 99", refused.error().message());
         assertEquals(Map.of(FIRST, 4L), setup.groups.committed("g"));
     }
 

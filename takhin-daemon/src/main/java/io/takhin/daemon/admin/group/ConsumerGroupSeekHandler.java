@@ -218,6 +218,12 @@ public final class ConsumerGroupSeekHandler
     private static void requireAny(ConsumerGroupSeek.Request request, List<NamedPartition> targets) {
         var missing = new TreeSet<>(request.partitions());
         targets.forEach(target -> missing.remove(target.partition()));
+        if (!missing.isEmpty() && !request.topics().isEmpty()) {
+            var topics = new TreeSet<>(request.topics());
+            var subject = topics.size() == 1 ? "topic \"" + topics.first() + "\" has" : "these topics have";
+            throw TakhinException.of(ErrorCode.NOT_FOUND, subject + " no partition " + missing.first())
+                    .withHint("list the partitions with: takhin topic describe " + String.join(" ", topics));
+        }
         if (targets.isEmpty() || !missing.isEmpty()) {
             var what = missing.isEmpty()
                     ? "offsets"
