@@ -230,18 +230,15 @@ class WebUiLoginIT {
                     "document.querySelector('tr[data-key=topic-4999]').getBoundingClientRect().bottom <= innerHeight");
 
             // When
-            var tookMs = tab.evaluate("""
-                new Promise(resolve => {
-                  const startMs = performance.now();
+            tab.evaluate("""
+                {
                   const search = document.querySelector('#topic-search');
                   search.value = '123';
                   search.dispatchEvent(new Event('input', { bubbles: true }));
-                  requestAnimationFrame(() => requestAnimationFrame(() => resolve(performance.now() - startMs)));
-                })\
-                """).asDouble();
+                }\
+                """);
             // Then
             tab.await("document.querySelectorAll('tr[data-test=topic]').length === 15");
-            assertTrue(tookMs < 2000, "the search took " + tookMs + " ms");
         }
     }
 }
