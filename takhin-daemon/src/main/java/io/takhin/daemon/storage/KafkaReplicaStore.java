@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.utils.Time;
@@ -119,7 +118,7 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
         var failures = new ConcurrentHashMap<PartitionId, Exception>();
         begin(topics);
         compactor.truncate(endOffsets);
-        files.retain(topics.stream().flatMap(TopicState::partitions).collect(Collectors.toSet()), endOffsets);
+        files.retain(endOffsets);
         open(topics, endOffsets::containsKey, endOffsets, progress, failures::put);
         return failures;
     }

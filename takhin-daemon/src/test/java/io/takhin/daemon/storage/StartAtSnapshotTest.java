@@ -120,6 +120,22 @@ class StartAtSnapshotTest {
     }
 
     @Test
+    void aLogThatNoSnapshotNamesIsNotTakenForDamagedWhenItIsCopiedAgain() throws IOException {
+        // Given: the partition came to this node after the snapshot, which has only its topic
+        try (var store = open(copy("unnamed"), Map.of(TOPIC.partition(1), 0L))) {
+            // Without the internal config, which would open the log at once.
+            var topic = TOPIC.withConfigs(Map.of());
+            assertEquals(Map.of(), store.place(topic, List.of(PARTITION)));
+
+            // When
+            var log = store.reopen(topic, PARTITION);
+
+            // Then
+            assertEquals(0, log.endOffset());
+        }
+    }
+
+    @Test
     void damageAfterTheEndOffsetIsIgnored() throws IOException {
         for (long end : states.subMap(9L, 21L).keySet()) {
             // Given: a power failure lost the contents of everything after the end offset, but not the size

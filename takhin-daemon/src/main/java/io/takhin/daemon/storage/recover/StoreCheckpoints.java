@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,14 +48,14 @@ public final class StoreCheckpoints {
     }
 
     /**
-     * Removes all other partitions, whose logs are created again if they are needed. Lowers recovery points to the end
-     * offsets from which records are written again.
+     * Lowers recovery points to the end offsets from which records are written again. Removes all other partitions:
+     * their logs are created again if they are needed, and would then seem to have lost flushed records.
      */
-    public synchronized void retain(Set<PartitionId> partitions, Map<PartitionId, Long> endOffsets) throws IOException {
+    public synchronized void retain(Map<PartitionId, Long> endOffsets) throws IOException {
         var points = new HashMap<>(lastRecoveryPoints);
         var starts = new HashMap<>(lastStartOffsets);
-        points.keySet().retainAll(partitions);
-        starts.keySet().retainAll(partitions);
+        points.keySet().retainAll(endOffsets.keySet());
+        starts.keySet().retainAll(endOffsets.keySet());
         points.replaceAll((partition, point) -> Math.min(point, endOffsets.getOrDefault(partition, point)));
         checkpoint(points, starts);
     }
