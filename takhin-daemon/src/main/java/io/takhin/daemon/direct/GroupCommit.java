@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Commits a batch of decided metadata changes of a standalone node with one fsync. Appends do not pass through it. The
@@ -39,6 +41,8 @@ import java.util.function.Consumer;
  * <p>Only one thread may call, except for {@link #onMetadata}.
  */
 final class GroupCommit {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
     private final DirectPorts ports;
     private final ServedPartitions partitions;
@@ -203,7 +207,15 @@ final class GroupCommit {
             ports.logs().delete(topic);
         } catch (IOException e) {
             // The topic is deleted nevertheless; the next start moves its remaining files to the trash.
-            ports.faults().storageFailed("logs of deleted topic " + topic.name(), e);
+            if (OfflineCause.of(e) == OfflineCause.DISK_FULL) {
+                // The health reports a full disk for as long as it is full, but a failure until the next start.
+                LOG.atWarn()
+                        .addKeyValue("topic", topic.name())
+                        .setCause(e)
+                        .log("The disk is full; files of a deleted topic may remain until the next start");
+            } else {
+                ports.faults().storageFailed("logs of deleted topic " + topic.name(), e);
+            }
         }
     }
 

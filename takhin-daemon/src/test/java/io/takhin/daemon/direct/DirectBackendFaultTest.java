@@ -39,6 +39,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a {@link DirectBackend} with failing, full and slow disks, and under overload. */
 class DirectBackendFaultTest {
@@ -285,6 +287,21 @@ class DirectBackendFaultTest {
         assertEquals(Reason.STORAGE_FAILED, refusal);
         assertEquals(Reason.UNKNOWN_TOPIC, refused(served.topic("orders", ChangeOptions.DEFAULT.timeout())));
         assertEquals(0, done(served.append(orders(served), durable(batch("x")))).baseOffset());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"No space left on device, 0", "Input/output error, 1"})
+    void reportsAFailedDeletionOfLogsUnlessTheDiskIsOnlyFull(String cause, int reported) throws Exception {
+        // Given
+        var served = start(FlushPolicy.Interval.DEFAULT);
+        orders(served);
+        logs.onDelete = Optional.of(new IOException(cause));
+
+        // When
+        done(served.delete("orders", ChangeOptions.DEFAULT));
+
+        // Then
+        assertEquals(reported, faults.storage().size());
     }
 
     @Test

@@ -22,6 +22,7 @@ final class FaultyLogs {
     volatile Optional<IOException> onFlush = Optional.empty();
     volatile Optional<IOException> onRead = Optional.empty();
     volatile Optional<IOException> onCreate = Optional.empty();
+    volatile Optional<IOException> onDelete = Optional.empty();
     volatile Optional<RuntimeException> bugOnAppend = Optional.empty();
 
     /** Flushes wait for this gate. */
@@ -58,6 +59,9 @@ final class FaultyLogs {
                 ReplicaStore.class.getClassLoader(), new Class<?>[] {ReplicaStore.class}, (_, method, arguments) -> {
                     if (method.getName().equals("create")) {
                         pass(createGate, onCreate);
+                    }
+                    if (method.getName().equals("delete") && onDelete.isPresent()) {
+                        throw onDelete.get();
                     }
                     var result = forward(real, method, arguments);
                     return method.getName().equals("replica") ? ((Optional<?>) result).map(this::faulty) : result;
