@@ -55,7 +55,7 @@ public final class PeerClient implements PeerMessenger {
                 .routes()
                 .map(routes -> routes.to(peer.id()))
                 .ifPresent(route -> watch.after(PeerRoutes.ANSWER_TIMEOUT.toMillis(), () -> {
-                    if (!route.isDirectAndAnswered(sinceNanos)) {
+                    if (!route.confirmDirect(sinceNanos)) {
                         Thread.ofVirtual()
                                 .name("takhin-peer-route")
                                 .start(() -> route.check(

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +39,7 @@ public final class PeerRoutes {
      */
     private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration RELAY_TIMEOUT_MAX = Duration.ofSeconds(8);
+    private static final int DOUBLINGS_MAX = 3;
 
     /** On a slow machine or network, a direct handshake may take this many times as long as the relayed one did. */
     private static final int SLOWNESS_FACTOR = 3;
@@ -97,11 +98,6 @@ public final class PeerRoutes {
         return relayed;
     }
 
-    private static Duration bounded(Duration relayTimeout) {
-        return Duration.ofNanos(
-                Math.clamp(relayTimeout.toNanos(), RELAY_TIMEOUT.toNanos(), RELAY_TIMEOUT_MAX.toNanos()));
-    }
-
     Route to(int peer) {
         return routes.computeIfAbsent(peer, Route::new);
     }
@@ -114,9 +110,11 @@ public final class PeerRoutes {
         private final AtomicBoolean checking = new AtomicBoolean();
         private volatile @Nullable RaftMember relay;
 
+        /** The searches without a result since the peer has last answered directly. */
+        private final AtomicInteger failedSearches = new AtomicInteger();
+
         // Used by the thread that has set checking.
         private int directHandshakes;
-        private Duration relayTimeout = RELAY_TIMEOUT;
         private long nextSearchNanos = System.nanoTime();
 
         private Route(int peer) {
@@ -141,9 +139,17 @@ public final class PeerRoutes {
             }
         }
 
-        /** Whether {@link #check} has nothing to do. */
-        boolean isDirectAndAnswered(long sinceNanos) {
-            return relay == null && hasAnswered(sinceNanos);
+        /** Whether {@link #check} has nothing to do. If so, the next search begins with the first timeout again. */
+        boolean confirmDirect(long sinceNanos) {
+            boolean works = relay == null && hasAnswered(sinceNanos);
+            if (works) {
+                failedSearches.set(0);
+            }
+            return works;
+        }
+
+        private Duration relayTimeout() {
+            return RELAY_TIMEOUT.multipliedBy(1L << Math.min(failedSearches.get(), DOUBLINGS_MAX));
         }
 
         private boolean hasAnswered(long sinceNanos) {
@@ -175,7 +181,7 @@ public final class PeerRoutes {
                     search(sinceNanos, candidates, probe);
                     if (relay == null && !candidates.isEmpty()) {
                         nextSearchNanos = System.nanoTime() + SEARCH_INTERVAL.toNanos();
-                        relayTimeout = hasAnswered(sinceNanos) ? RELAY_TIMEOUT : bounded(relayTimeout.multipliedBy(2));
+                        failedSearches.incrementAndGet();
                     }
                 }
             } finally {
@@ -184,7 +190,7 @@ public final class PeerRoutes {
         }
 
         private void checkRelayed(long sinceNanos, Probe probe) {
-            if (!hasAnswered(sinceNanos) && !probe.reaches(relay, relayTimeout) && !hasAnswered(sinceNanos)) {
+            if (!hasAnswered(sinceNanos) && !probe.reaches(relay, relayTimeout()) && !hasAnswered(sinceNanos)) {
                 LOG.atInfo().addKeyValue("node", peer).log("A node is no longer reachable through its relay");
                 use(null);
                 return;
@@ -192,7 +198,6 @@ public final class PeerRoutes {
             directHandshakes = probe.reaches(null, RELAY_TIMEOUT) ? directHandshakes + 1 : 0;
             if (directHandshakes >= HANDSHAKES_TO_RETURN) {
                 LOG.atInfo().addKeyValue("node", peer).log("A node is reachable directly again");
-                relayTimeout = RELAY_TIMEOUT;
                 use(null);
             }
         }
@@ -200,7 +205,7 @@ public final class PeerRoutes {
         private void search(long sinceNanos, List<RaftMember> candidates, Probe probe) {
             for (var candidate : candidates) {
                 long startNanos = System.nanoTime();
-                boolean reached = probe.reaches(candidate, relayTimeout);
+                boolean reached = probe.reaches(candidate, relayTimeout());
                 if (hasAnswered(sinceNanos)) {
                     return;
                 }
@@ -212,7 +217,6 @@ public final class PeerRoutes {
                                 .addKeyValue("node", peer)
                                 .addKeyValue("relay", candidate.id())
                                 .log("The link to a node has failed; another member relays its connections");
-                        relayTimeout = bounded(timeout.compareTo(relayTimeout) > 0 ? timeout : relayTimeout);
                         use(candidate);
                     }
                     return;
