@@ -4,6 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.PartitionTable;
@@ -201,7 +202,7 @@ final class RestingLogs {
 
     private boolean isDiskFull() {
         try {
-            return Files.getFileStore(store.options.directory()).getUsableSpace() < FREE_BYTES_MIN;
+            return FreeSpace.of(store.options.directory()).usableBytes() < FREE_BYTES_MIN;
         } catch (IOException e) {
             return false;
         }
