@@ -333,11 +333,7 @@ class MirrorIT {
     @Test
     void stopsPartitionsThatWereOvertakenOrRecreatedAndCopiesThemAgainAfterADeletion() throws Exception {
         // Given
-        for (var topic : List.of("m-overtaken", "m-recreated")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-        }
+        copyTenRecordsOf("m-overtaken", "m-recreated");
         pause("m-overtaken");
         there.deleteTopics(List.of("m-recreated")).all().get();
         createTopic(there, "m-recreated", 1, Map.of());
@@ -561,11 +557,7 @@ class MirrorIT {
     @Tag("extended")
     void refusesAPromotionWhileAGroupThatHasCommittedHereLacksAnOffset() throws Exception {
         // Given a consumer group without members that has advanced here
-        for (var topic : List.of("m-assigned", "m-added")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-        }
+        copyTenRecordsOf("m-assigned", "m-added");
         commit(there, "assigning", "m-assigned", 2);
         assertNull(sync("assigning").problem());
         commit(here, "assigning", "m-assigned", 9);
@@ -775,11 +767,7 @@ class MirrorIT {
     @Test
     void takesTheLatestConfigsAndTheOffsetsInTheInputOfAnApplicationWithItsOutput() throws Exception {
         // Given a mirror that has just made its periodic update
-        for (var topic : List.of("m-input", "m-output")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-        }
+        copyTenRecordsOf("m-input", "m-output");
         commit(there, "processor", "m-input", 1);
         target.await("an update", () -> {
             try {
@@ -812,11 +800,7 @@ class MirrorIT {
     @Tag("extended")
     void namesTheGroupsThatWouldRepeatRecordsOfOtherTopicsAndRefusesThosePromotions() throws Exception {
         // Given a consumer group whose input is promoted, and one that was tried here
-        for (var topic : List.of("m-first", "m-tried", "m-written")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-        }
+        copyTenRecordsOf("m-first", "m-tried", "m-written");
         commit(there, "draining", "m-first", 1);
         mirror.promote(false, "m-first");
         assertNull(sync("draining").problem());
@@ -873,11 +857,7 @@ class MirrorIT {
     @Tag("extended")
     void copiesOffsetsInAForcedPromotionOfTopicsOfWhichOneIsGoneAtTheSource() throws Exception {
         // Given
-        for (var topic : List.of("m-kept", "m-dropped")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-        }
+        copyTenRecordsOf("m-kept", "m-dropped");
         there.deleteTopics(List.of("m-dropped")).all().get();
         commit(there, "keeping", "m-kept", 9);
 
@@ -921,11 +901,7 @@ class MirrorIT {
     @Tag("extended")
     void warnsOfAGroupThatIsAheadHereUnlessItRunsHere() throws Exception {
         // Given a consumer group that was tried here
-        for (var topic : List.of("m-source", "m-sink")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-        }
+        copyTenRecordsOf("m-source", "m-sink");
         commit(there, "rehearsed", "m-source", 5);
         assertNull(sync("rehearsed").problem());
         readHere("rehearsed", "m-source");
@@ -1396,5 +1372,14 @@ class MirrorIT {
                 MirrorRig.committed(target.kafka(1), "gone").stream()
                         .map(ConsumerRecord::offset)
                         .toList());
+    }
+
+    /** Creates topics of one partition at the source, and waits until their records are copied. */
+    private void copyTenRecordsOf(String... topics) throws Exception {
+        for (var topic : topics) {
+            createTopic(there, topic, 1, Map.of());
+            fill(topic, 0, 10);
+            copy(topic);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.metadata.MirrorStop;
 import io.takhin.daemon.kafka.mirror.Fetcher.Step;
+import io.takhin.daemon.kafka.mirror.SourceCluster.Bound;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import java.io.IOException;
@@ -15,14 +16,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * Confirms that a broker of the source continues the copies of a {@link Fetcher}, on whose thread it runs.
@@ -197,7 +196,7 @@ final class ContinuityCheck {
         var epochs = steps.stream()
                 .collect(Collectors.toMap(
                         step -> step.task().name(), step -> step.task().leaderEpoch()));
-        return source.offsets(broker, epochs, ListOffsetsRequest.EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+        return source.offsets(broker, epochs, Bound.START);
     }
 
     /** Handles partitions whose fetch was out of range: moves a new copy to the source's start, and stops others. */

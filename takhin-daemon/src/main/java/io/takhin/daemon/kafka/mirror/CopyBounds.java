@@ -1,13 +1,12 @@
 package io.takhin.daemon.kafka.mirror;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.kafka.mirror.SourceCluster.Bound;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.NamedPartition;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** The first and last offsets of mirrored partitions, cached for one update of committed offsets. Thread-safe. */
 final class CopyBounds {
@@ -45,8 +44,7 @@ final class CopyBounds {
         var found = source.offsets(
                 leader.address(),
                 Map.of(new TopicPartition(partition.topic(), partition.partition()), leader.epoch()),
-                ListOffsetsRequest.EARLIEST_TIMESTAMP,
-                IsolationLevel.READ_UNCOMMITTED);
+                Bound.START);
         return sourceStarts.merge(partition, found.values().iterator().next(), Math::max);
     }
 }

@@ -14,6 +14,7 @@ import io.takhin.daemon.core.metadata.MirrorStop;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.MirroredBatches;
 import io.takhin.daemon.kafka.api.Futures;
+import io.takhin.daemon.kafka.mirror.SourceCluster.Bound;
 import io.takhin.daemon.port.ChangeOptions;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,10 +189,10 @@ final class Promotion {
     private Map<TopicPartition, Long> quietEnds(SourceCluster source, List<TopicState> topics)
             throws IOException, InterruptedException {
         var originals = originals(source, topics);
-        var before = source.ends(originals, IsolationLevel.READ_UNCOMMITTED);
+        var before = source.offsets(originals, Bound.HIGH_WATERMARK);
         Pause.of(QUIET);
-        var stable = source.ends(originals, IsolationLevel.READ_COMMITTED);
-        var ends = source.ends(originals, IsolationLevel.READ_UNCOMMITTED);
+        var stable = source.offsets(originals, Bound.LAST_STABLE);
+        var ends = source.offsets(originals, Bound.HIGH_WATERMARK);
         ends.forEach((partition, end) -> {
             if (!end.equals(before.get(partition))) {
                 obstacle(partition + " still grows at the source", "stop its producers first");
@@ -211,7 +211,7 @@ final class Promotion {
     private void refuseUnreplicated(
             SourceCluster source, List<SourceLayout.Topic> originals, Map<TopicPartition, Long> ends) {
         try {
-            source.logEnds(originals).forEach((partition, logEnd) -> {
+            source.offsets(originals, Bound.LOG_END).forEach((partition, logEnd) -> {
                 long end = ends.getOrDefault(partition, logEnd);
                 if (logEnd > end) {
                     obstacle(
@@ -304,7 +304,7 @@ final class Promotion {
                     .filter(layout::hasSourceOf)
                     .map(topic -> layout.topics().get(topic.name()))
                     .toList();
-            source.ends(originals, IsolationLevel.READ_UNCOMMITTED).forEach((partition, end) -> {
+            source.offsets(originals, Bound.HIGH_WATERMARK).forEach((partition, end) -> {
                 long before = checked.getOrDefault(partition, 0L);
                 if (end > before) {
                     effects.add(partition + " has grown at the source during the promotion: offsets " + before + " to "
@@ -321,14 +321,13 @@ final class Promotion {
         try {
             var layout = source.layout(topics.stream().map(TopicState::name).toList());
             var here = ports.ends(topics);
-            source.ends(layout.topics().values(), IsolationLevel.READ_UNCOMMITTED)
-                    .forEach((partition, there) -> {
-                        long end = here.getOrDefault(partition, 0L);
-                        if (there > end) {
-                            effects.add(partition + " was promoted before, and lacks records of the source: it ends at"
-                                    + " offset " + end + " here and at " + there + " there");
-                        }
-                    });
+            source.offsets(layout.topics().values(), Bound.HIGH_WATERMARK).forEach((partition, there) -> {
+                long end = here.getOrDefault(partition, 0L);
+                if (there > end) {
+                    effects.add(partition + " was promoted before, and lacks records of the source: it ends at"
+                            + " offset " + end + " here and at " + there + " there");
+                }
+            });
         } catch (IOException e) {
             effects.add("topics that were promoted before could not be compared with the source: " + e.getMessage()
                     + "; the node that promoted them has logged where their copies ended");

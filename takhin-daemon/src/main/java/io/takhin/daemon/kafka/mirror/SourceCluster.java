@@ -1,5 +1,10 @@
 package io.takhin.daemon.kafka.mirror;
 
+import static org.apache.kafka.common.requests.ListOffsetsRequest.CONSUMER_REPLICA_ID;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.DEBUGGING_REPLICA_ID;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_TIMESTAMP;
+import static org.apache.kafka.common.requests.ListOffsetsRequest.LATEST_TIMESTAMP;
+
 import io.takhin.common.admin.mirror.MirrorSource;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.net.BytePool;
@@ -34,7 +39,6 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,34 +197,27 @@ final class SourceCluster implements AutoCloseable {
         return known.getFirst();
     }
 
-    /** The first offsets of all partitions of some topics. */
-    Map<TopicPartition, Long> starts(Collection<SourceLayout.Topic> topics) throws IOException {
-        return offsets(
-                topics,
-                ListOffsetsRequest.CONSUMER_REPLICA_ID,
-                ListOffsetsRequest.EARLIEST_TIMESTAMP,
-                IsolationLevel.READ_UNCOMMITTED);
+    /** An offset of a partition, with the fields of ListOffsets that request it. */
+    enum Bound {
+        START(CONSUMER_REPLICA_ID, EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED),
+        LAST_STABLE(CONSUMER_REPLICA_ID, LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED),
+        HIGH_WATERMARK(CONSUMER_REPLICA_ID, LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED),
+        /** The end of the leader's log. Sources other than Kafka answer with the high watermark. */
+        LOG_END(DEBUGGING_REPLICA_ID, LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+
+        private final int replicaId;
+        private final long timestamp;
+        private final IsolationLevel isolation;
+
+        Bound(int replicaId, long timestamp, IsolationLevel isolation) {
+            this.replicaId = replicaId;
+            this.timestamp = timestamp;
+            this.isolation = isolation;
+        }
     }
 
-    /** Their high watermarks, or their last stable offsets. */
-    Map<TopicPartition, Long> ends(Collection<SourceLayout.Topic> topics, IsolationLevel isolation) throws IOException {
-        return offsets(topics, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP, isolation);
-    }
-
-    /**
-     * The ends of their leaders' logs, which Kafka shows to this replica id. Other sources answer like {@link #ends}.
-     */
-    Map<TopicPartition, Long> logEnds(Collection<SourceLayout.Topic> topics) throws IOException {
-        return offsets(
-                topics,
-                ListOffsetsRequest.DEBUGGING_REPLICA_ID,
-                ListOffsetsRequest.LATEST_TIMESTAMP,
-                IsolationLevel.READ_UNCOMMITTED);
-    }
-
-    private Map<TopicPartition, Long> offsets(
-            Collection<SourceLayout.Topic> topics, int replicaId, long timestamp, IsolationLevel isolation)
-            throws IOException {
+    /** An offset of each partition of some topics. */
+    Map<TopicPartition, Long> offsets(Collection<SourceLayout.Topic> topics, Bound bound) throws IOException {
         var byBroker = new HashMap<HostPort, Map<TopicPartition, Integer>>();
         for (var topic : topics) {
             for (int number = 0; number < topic.partitions(); number++) {
@@ -231,24 +228,13 @@ final class SourceCluster implements AutoCloseable {
         }
         var offsets = new HashMap<TopicPartition, Long>();
         for (var broker : byBroker.entrySet()) {
-            offsets.putAll(offsets(broker.getKey(), broker.getValue(), replicaId, timestamp, isolation));
+            offsets.putAll(offsets(broker.getKey(), broker.getValue(), bound));
         }
         return offsets;
     }
 
     /** An offset of each of these partitions, which a broker must lead in the given epochs. */
-    Map<TopicPartition, Long> offsets(
-            HostPort broker, Map<TopicPartition, Integer> epochs, long timestamp, IsolationLevel isolation)
-            throws IOException {
-        return offsets(broker, epochs, ListOffsetsRequest.CONSUMER_REPLICA_ID, timestamp, isolation);
-    }
-
-    private Map<TopicPartition, Long> offsets(
-            HostPort broker,
-            Map<TopicPartition, Integer> epochs,
-            int replicaId,
-            long timestamp,
-            IsolationLevel isolation)
+    Map<TopicPartition, Long> offsets(HostPort broker, Map<TopicPartition, Integer> epochs, Bound bound)
             throws IOException {
         var topics = new HashMap<String, ListOffsetsTopic>();
         epochs.forEach((partition, epoch) -> topics.computeIfAbsent(
@@ -257,10 +243,10 @@ final class SourceCluster implements AutoCloseable {
                 .add(new ListOffsetsPartition()
                         .setPartitionIndex(partition.partition())
                         .setCurrentLeaderEpoch(epoch)
-                        .setTimestamp(timestamp)));
+                        .setTimestamp(bound.timestamp)));
         var request = new ListOffsetsRequestData()
-                .setReplicaId(replicaId)
-                .setIsolationLevel(isolation.id())
+                .setReplicaId(bound.replicaId)
+                .setIsolationLevel(bound.isolation.id())
                 .setTopics(List.copyOf(topics.values()));
         var offsets = new HashMap<TopicPartition, Long>();
         for (var topic : call(broker, request, 6, ListOffsetsResponseData.class).topics()) {

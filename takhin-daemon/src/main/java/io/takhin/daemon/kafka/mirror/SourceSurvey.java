@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.mirror;
 
 import io.takhin.common.admin.mirror.MirrorCheck;
 import io.takhin.common.admin.mirror.MirrorSettings;
+import io.takhin.daemon.kafka.mirror.SourceCluster.Bound;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -42,7 +42,7 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
         if (matching.stream().anyMatch(topic -> topic.id().equals(Uuid.ZERO_UUID))) {
             notes.add("the source has no topic ids, so a topic that is deleted and created again may not be noticed");
         }
-        int groups = SourceOffsets.list(source, layout, settings.groups(), notes::add, notes)
+        int groups = SourceGroups.list(source, layout, settings.groups(), notes::add, notes)
                 .size();
         security(notes);
         notes.add("users, their passwords and the state of transactional ids are not copied");
@@ -61,8 +61,8 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
         long offsets = 0;
         String problem = null;
         try {
-            offsets = sum(source.ends(List.of(topic), IsolationLevel.READ_UNCOMMITTED))
-                    - sum(source.starts(List.of(topic)));
+            offsets = sum(source.offsets(List.of(topic), Bound.HIGH_WATERMARK))
+                    - sum(source.offsets(List.of(topic), Bound.START));
             // Offsets need only the permission to describe a topic. Beyond its end, a fetch transfers no records.
             var leader = topic.leader(0);
             var position = new SourceCluster.Position(topic, 0, leader.epoch(), Long.MAX_VALUE);

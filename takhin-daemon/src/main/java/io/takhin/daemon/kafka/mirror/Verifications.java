@@ -7,6 +7,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.Mirror;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.mirror.SourceCluster.Bound;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import java.io.IOException;
@@ -20,11 +21,9 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,7 +137,7 @@ final class Verifications {
                 localEnd = ports.end(id);
                 to = Math.min(localEnd, sourceEnd());
                 long start = ports.start(id);
-                sourceStart = sourceOffset(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+                sourceStart = sourceOffset(Bound.START);
                 from = Math.min(to, Math.max(start, sourceStart));
                 Predicate<ByteBuffer> tooLarge = batch ->
                         ports.decompression().exceeds(batch, ports.memory().bytesMax() / 2);
@@ -191,16 +190,15 @@ final class Verifications {
         }
 
         long sourceEnd() throws IOException {
-            return sourceOffset(ListOffsetsRequest.LATEST_TIMESTAMP);
+            return sourceOffset(Bound.HIGH_WATERMARK);
         }
 
-        private long sourceOffset(long timestamp) throws IOException {
+        private long sourceOffset(Bound bound) throws IOException {
             var leader = Objects.requireNonNull(original).leader(id.partition());
             return source.offsets(
                             leader.address(),
                             Map.of(new TopicPartition(topic.name(), id.partition()), leader.epoch()),
-                            timestamp,
-                            IsolationLevel.READ_UNCOMMITTED)
+                            bound)
                     .values()
                     .iterator()
                     .next();
