@@ -58,21 +58,9 @@ final class ResumableStream implements AutoCloseable {
         this.client = client;
         this.request = request;
         this.notes = notes;
-        this.stream = opened(client, request, openTimeout);
+        this.stream = client.consume(request, openTimeout);
         this.ranges = stream.opened().ranges();
         this.next = ranges.stream().mapToLong(Range::start).toArray();
-    }
-
-    private static ConsumeStream opened(AdminClient client, ConsumeRequest request, Duration timeout) {
-        try {
-            return client.consume(request, timeout);
-        } catch (TakhinException e) {
-            if (e.error().code() == ErrorCode.USAGE && e.error().message().endsWith("unknown member \"search\"")) {
-                throw TakhinException.of(ErrorCode.REFUSED, "the node runs an earlier release, which can't search", e)
-                        .withHint("upgrade it, or read the last offsets of each partition with: --from -10 --to end");
-            }
-            throw e;
-        }
     }
 
     /** The partitions with their pinned offsets. */
