@@ -2,6 +2,7 @@ package io.takhin.cli.state;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -67,6 +68,7 @@ final class StateFile {
         var json = new ByteArrayOutputStream();
         try (var parser = Documents.yamlFactory().createParser(yaml);
                 var generator = RecordJson.factory().createGenerator(json)) {
+            parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
             if (parser.nextToken() == null) {
                 throw new IOException("the file is empty");
             }
@@ -102,6 +104,9 @@ final class StateFile {
             default -> {
                 if (asText) {
                     generator.writeString(parser.getText());
+                } else if (parser.currentToken().isNumeric() && parser.getText().matches("[-+]?0[0-9_]+")) {
+                    // YAML 1.1 reads it as octal, YAML 1.2 and options as decimal.
+                    throw new JsonParseException(parser, "write " + parser.getText() + " without leading zeros");
                 } else {
                     generator.copyCurrentEvent(parser);
                 }

@@ -117,7 +117,6 @@ class BackupCreateIT {
     }
 
     @Test
-    @Tag("extended")
     void restoresALockedClusterAsALockedOne() throws Exception {
         try (daemons) {
             // Given

@@ -59,6 +59,8 @@ class ApplyTest {
                 "topics: [{name: a, partition: 1}]|2|$.topics[0]: unknown member \"partition\"",
                 "topics: [{name: a, partitions: many}]|2|$.topics[0].partitions: expected a whole number",
                 "topics: [{name: a}, {name: a}]|2|topic a is in the file twice",
+                "topics: [{name: a, partitions: 010}]|2|write 010 without leading zeros",
+                "topics: [{name: a, name: b}]|2|:1: invalid YAML: Duplicate field 'name'",
                 "topics: [{name: a|2|invalid YAML",
                 "topics: [{name: orders, partitions: 1}]|4|partitions can't be removed",
                 "users: [{name: shop}]|4|user shop does not exist, and the file has no password for it",

@@ -39,7 +39,7 @@ public final class JsonlReader implements RecordReader {
         int lineEnd = end < 0 ? window.limit() : end;
         JsonText.requireUtf8(window.bytes(), start, lineEnd);
         try (var json = JsonText.parser(window.bytes(), start, lineEnd)) {
-            new Line(json, start).read(record);
+            new Line(json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), start).read(record);
             for (int at = start + (int) json.currentLocation().getByteOffset(); at < lineEnd; at++) {
                 if (" \t\r".indexOf(window.bytes()[at]) < 0) {
                     throw new BadRecordException(at, "expected the end of the line");
