@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,14 +43,19 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Share sessions, with requests that Kafka's client would not send. Each test has a share group of its name. */
+@ParameterizedClass
+@EnumSource(KafkaTestNode.Kind.class)
 class ShareSessionsIT {
 
     private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
@@ -62,11 +68,14 @@ class ShareSessionsIT {
     private static Admin admin;
     private static Uuid topicId;
 
+    @Parameter
+    KafkaTestNode.Kind kind;
+
     private String group = "";
 
-    @BeforeAll
-    static void start() throws Exception {
-        node = KafkaTestNode.start(data, KafkaTestNode.Kind.STANDALONE);
+    @BeforeParameterizedClassInvocation
+    static void start(KafkaTestNode.Kind kind) throws Exception {
+        node = KafkaTestNode.start(Files.createDirectory(data.resolve(kind.name())), kind);
         admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
         var created = node.backend().createTopic(new NewTopic(JOBS.topic(), 1, 1, Map.of()), ChangeOptions.DEFAULT);
         topicId = TopicIds.uuid(KafkaErrors.require(created.join()).id());
@@ -80,7 +89,7 @@ class ShareSessionsIT {
         }
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation(injectArguments = false)
     static void stop() throws Exception {
         admin.close();
         node.close();

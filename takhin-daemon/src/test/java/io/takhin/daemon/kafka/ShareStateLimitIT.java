@@ -23,8 +23,9 @@ import org.apache.kafka.server.share.persister.InitializeShareGroupStateParamete
 import org.apache.kafka.server.share.persister.PartitionFactory;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.share.persister.TopicData;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The memory limit of the share coordinator. */
 class ShareStateLimitIT {
@@ -32,9 +33,10 @@ class ShareStateLimitIT {
     @TempDir
     Path data;
 
-    @Test
-    void keepsNothingOfAShareGroupThatDoesNotFit() throws Exception {
-        try (var node = KafkaTestNode.start(data, KafkaTestNode.Kind.STANDALONE, 2 << 20)) {
+    @ParameterizedTest
+    @EnumSource(KafkaTestNode.Kind.class)
+    void keepsNothingOfAShareGroupThatDoesNotFit(KafkaTestNode.Kind kind) throws Exception {
+        try (var node = KafkaTestNode.start(data, kind, 2 << 20)) {
             // Given
             var backend = node.backend();
             var jobs = KafkaErrors.require(
