@@ -83,7 +83,7 @@ final class NodeFaults implements FaultHandler {
 
     @Override
     public void fatal(String what, Throwable cause) {
-        LOG.atError().setCause(cause).addKeyValue("part", what).log("fatal error, ending the process");
+        LOG.atError().setCause(cause).addKeyValue("part", what).log("fatal error; the process exits");
         end.complete(End.FAULT);
     }
 
@@ -127,7 +127,7 @@ final class NodeFaults implements FaultHandler {
 
     @Override
     public void removed(String cluster) {
-        LOG.atWarn().addKeyValue("cluster", cluster).log("this node was removed from its cluster, ending the process");
+        LOG.atWarn().addKeyValue("cluster", cluster).log("this node was removed from its cluster; the process exits");
         end.complete(End.REMOVED);
     }
 

@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * executes a request that deletes a topic, trims a partition or changes retention. The wait is limited: if no restore
  * point is stored in time, the node logs a warning and proceeds. Regular deletion by retention does not request a
  * restore point. Before a topic is deleted, the reachable nodes also refuse appends of clients to it for a limited
- * time, so that no record is acknowledged after the topic's last restore point.
+ * time, so that no record is acknowledged after the topic's last restore point. They refuse appends to all topics while
+ * a node stops that the majority needs, because no further restore point can be stored without it.
  */
 public final class Backup implements AutoCloseable {
 

@@ -47,7 +47,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>Applying.</b> Ratis calls {@link #applyTransaction} on one thread, in log order. The machine turns every entry,
  * also an invalid one, into a reply that is the same on all replicas. So an exception means a local failure, such as
  * running out of memory. Continuing would skip the entry on this replica alone, so the failure is reported as fatal for
- * the node. An entry of a newer feature level stops the replica as well, but is reported as unsupported.
+ * the node. An entry of a newer feature level stops the replica as well, but is reported as unsupported. Only
+ * {@link #applyUncommitted} applies entries that may not be committed, when a Raft group is replaced after the loss of
+ * its majority.
  *
  * <p><b>Taking snapshots.</b> Ratis never triggers one. {@link AppliedState} captures the state between two entries,
  * and the {@link Snapshotter} writes it in the background. Only afterwards does {@code ReplicaMaintenance.purgeLog}

@@ -35,7 +35,7 @@ import java.nio.ByteBuffer;
  *
  * <p>An {@link UnreachableException} means that a request to the source failed, which includes an error reply, and the
  * caller may retry later. Any other failure concerns only this partition. {@link Responder} is the source's side of the
- * protocol.
+ * protocol. {@link #validRecords} reads what a damaged replica still has, for a salvage.
  */
 record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 

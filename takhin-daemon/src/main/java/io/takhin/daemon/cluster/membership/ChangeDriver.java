@@ -32,7 +32,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A change may have a deadline; 0 means that it has none. If it is not complete by then, the driver proposes
  * {@code RollBackChange}. The goal then becomes the change's fallback membership, which is reached in the same way. A
- * rollback has no deadline.
+ * rollback has no deadline. It makes a leader step down that is still adding the new node, because Ratis can't cancel
+ * that otherwise. A new node that is elected metadata leader during its own change transfers the leadership to an older
+ * member.
  *
  * <p>All progress is stored in the metadata and in the configurations of the Raft groups; the fields of this class only
  * avoid repeated work. Every action is idempotent, and an outdated {@code AdvanceChange} has no effect. So a new leader

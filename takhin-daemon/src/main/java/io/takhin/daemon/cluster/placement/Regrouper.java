@@ -33,7 +33,7 @@ import java.util.Optional;
  * <p>So at most one of the groups accepts appends to a partition at any time, and every acknowledged record is durable
  * on a majority throughout. Between the release and the last step, clients get retriable errors for these partitions.
  * Every step is idempotent and harmless if it comes late. After a failure, this node or the next metadata leader simply
- * starts again from the first one.
+ * repeats the whole handover.
  *
  * <p>The same steps replace a data group that has permanently lost its majority, in which case acknowledged records may
  * be lost. Such a source can't commit a release, so the state is taken from its surviving replica instead. Transactions

@@ -42,15 +42,16 @@ import java.util.stream.Stream;
  *
  * <p>A <em>retirement</em> deletes the replicas of a data group without partitions. {@link #nextCommand} chooses among
  * handovers, retirements and the moves that clients have requested, with the help of {@link Merges}, {@link Requests}
- * and {@link Splits}.
+ * and {@link Splits}. Apart from these plans, {@link #groupsFor} chooses or adds the data groups for new partitions, on
+ * any node and at any time.
  *
  * <p>The plans keep these invariants. Nothing is planned during a membership change. Only one handover runs at a time,
  * and neither its source nor its target moves meanwhile. Moves that only improve the balance wait until the cluster has
  * the data groups that it should have; repairs do not wait for that. If balancing is disabled, replicas move only off
- * nodes that are being emptied, or on request. From a reassignment until an operator starts balancing again, the
- * cluster only repairs. A data group without a leader keeps its placement, because only its leader could carry out a
- * move. A target has a higher number and a higher term than its source, so the leader epoch of a partition never
- * decreases.
+ * nodes that are being emptied, or on request. From a reassignment until an operator starts balancing again, no replica
+ * moves for the sake of balance; repairs, retirements and merges on the same nodes continue. A data group without a
+ * leader keeps its placement, because only its leader could carry out a move. A target has a higher number and a higher
+ * term than its source, so the leader epoch of a partition never decreases.
  *
  * <p>The view may be outdated. That is safe because each placement has a version, and {@link PlacementMachine} rejects
  * a command that is based on an old one.
