@@ -186,9 +186,10 @@ final class MetadataSync {
                     source, layout, mirror.topics(ports.backend().metadata()));
             hiddenTopics.forEach(name ->
                     notes.add("the source hides topic " + name + ", so the committed offsets in it do not follow"));
-            var listed = SourceGroups.list(source, layout, mirror.settings().groups(), failures::add, notes);
+            var listed =
+                    SourceConsumerGroups.list(source, layout, mirror.settings().groups(), failures::add, notes);
             groups.addAll(offsets.copy(mirror, layout, listed, hiddenTopics, promoting, yields));
-            groups.addAll(SourceGroups.hidden(ports, mirror, source, listed.keySet(), promoting, yields));
+            groups.addAll(SourceConsumerGroups.hidden(ports, mirror, source, listed.keySet(), promoting, yields));
             groups.stream()
                     .filter(group -> group.state() == SourceOffsets.State.FAILED)
                     .forEach(group -> failures.add("group " + group.name() + ": " + group.problem()));

@@ -4,7 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.Mirror;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.mirror.OffsetUpdate.Round;
-import io.takhin.daemon.kafka.mirror.SourceGroups.SourceGroup;
+import io.takhin.daemon.kafka.mirror.SourceConsumerGroups.SourceGroup;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import java.io.IOException;
 import java.util.List;

@@ -42,7 +42,7 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
         if (matching.stream().anyMatch(topic -> topic.id().equals(Uuid.ZERO_UUID))) {
             notes.add("the source has no topic ids, so a topic that is deleted and created again may not be noticed");
         }
-        int groups = SourceGroups.list(source, layout, settings.groups(), notes::add, notes)
+        int groups = SourceConsumerGroups.list(source, layout, settings.groups(), notes::add, notes)
                 .size();
         security(notes);
         notes.add("users, their passwords and the state of transactional ids are not copied");

@@ -75,7 +75,7 @@ class SourceFailuresTest {
 
         // When
         try (var source = client("127.0.0.1:9092")) {
-            SourceGroups.list(source, withoutBrokers, groups, failures::add, new Notes());
+            SourceConsumerGroups.list(source, withoutBrokers, groups, failures::add, new Notes());
         }
 
         // Then

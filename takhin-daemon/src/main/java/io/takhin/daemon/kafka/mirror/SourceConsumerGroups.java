@@ -20,13 +20,13 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /** Finds the consumer groups of a source whose offsets a mirror copies, and those that the source hides. */
-final class SourceGroups {
+final class SourceConsumerGroups {
 
     private static final int NAME_CHARS_MAX = 1000;
     private static final String HIDDEN = "the source hides it, so its offsets here may be outdated; give the mirror's"
             + " user the permission Describe on it, or exclude it with takhin mirror alter --groups";
 
-    private SourceGroups() {}
+    private SourceConsumerGroups() {}
 
     /** A consumer group of the source, with its coordinator. */
     record SourceGroup(HostPort coordinator, ListedGroup listed) {}
