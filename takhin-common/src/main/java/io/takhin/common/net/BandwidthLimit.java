@@ -9,9 +9,15 @@ public final class BandwidthLimit {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
+    /** How often a wait checks whether the limit has changed. */
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final LongSupplier rate;
     private final CountDownLatch closing;
     private long freeNanos = System.nanoTime();
+
+    /** The limit that {@link #freeNanos} was computed with. */
+    private long reservedRate;
 
     /**
      * Creates a limit.
@@ -23,7 +29,7 @@ public final class BandwidthLimit {
         this(() -> bytesPerSecond, closing);
     }
 
-    /** The same for a limit that can change. */
+    /** The same for a limit that can change. A change ends the waits, and cancels what was reserved before it. */
     public BandwidthLimit(LongSupplier bytesPerSecond, CountDownLatch closing) {
         this.rate = bytesPerSecond;
         this.closing = closing;
@@ -31,12 +37,24 @@ public final class BandwidthLimit {
 
     /** Waits until the bytes may be sent. */
     public void await(long bytes) throws InterruptedException {
-        var _ = closing.await(reserve(bytes, System.nanoTime()), TimeUnit.NANOSECONDS);
+        long bytesPerSecond = rate.getAsLong();
+        long nowNanos = System.nanoTime();
+        long dueNanos = nowNanos + reserve(bytes, nowNanos);
+        while (!closing.await(Math.min(dueNanos - nowNanos, CHECK_NANOS), TimeUnit.NANOSECONDS)) {
+            nowNanos = System.nanoTime();
+            if (dueNanos - nowNanos <= 0 || rate.getAsLong() != bytesPerSecond) {
+                return;
+            }
+        }
     }
 
     /** Reserves the time for some bytes; returns the nanoseconds until it begins. */
     synchronized long reserve(long bytes, long nowNanos) {
         long bytesPerSecond = rate.getAsLong();
+        if (bytesPerSecond != reservedRate) {
+            reservedRate = bytesPerSecond;
+            freeNanos = nowNanos;
+        }
         if (bytesPerSecond == 0) {
             return 0;
         }
