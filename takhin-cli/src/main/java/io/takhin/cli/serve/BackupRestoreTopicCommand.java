@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code backup restore-topic}: copies a topic from a backup to a running cluster. */
@@ -175,6 +176,7 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                 read.verify(invocation, input, batches -> exact.ifPresent(restore -> restore.survey(batches)));
                 missing = source.leftOut(input);
             }
+            warnOfOpenTransactions(source, read.committed.abortedByRestore());
             long records = 0;
             if (!invocation.get(DRY_RUN) && exact.isPresent()) {
                 records = exact.get().run(chosen.reader(), kept, !missing.isEmpty(), read.bytes);
@@ -194,6 +196,17 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             invocation.print(
                     VIEW,
                     new Result(invocation.get(DRY_RUN), name, point.key().timeMs(), records, read.bytes, missing));
+        }
+    }
+
+    /** Unlike after the loss of a cluster, their producers usually continue, and are told that they have committed. */
+    private static void warnOfOpenTransactions(BackupSource source, Map<Integer, Long> firstOffsets) {
+        if (!firstOffsets.isEmpty()) {
+            source.warn("transactions that were open at the restore point are restored as aborted, even if their"
+                    + " producers have committed them since: "
+                    + firstOffsets.entrySet().stream()
+                            .map(first -> "partition " + first.getKey() + " from offset " + first.getValue())
+                            .collect(Collectors.joining(", ")));
         }
     }
 

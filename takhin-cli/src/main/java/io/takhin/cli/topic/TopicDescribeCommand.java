@@ -134,6 +134,10 @@ public record TopicDescribeCommand(Clients clients) implements Command {
         if (topic.mirror() != null) {
             fields.add(new Field("Mirror", topic.mirror() + " (read-only until it is promoted)"));
         }
+        if (Boolean.TRUE.equals(topic.restoring())) {
+            fields.add(
+                    new Field("Restore", "unfinished; if it was interrupted, delete the topic and restore it again"));
+        }
         blocks.add(new Block.Fields(fields));
         blocks.add(PARTITIONS.grid(topic.partitions(), wide));
         var moving = topic.partitions().stream()

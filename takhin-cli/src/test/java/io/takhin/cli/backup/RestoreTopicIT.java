@@ -1,6 +1,7 @@
 package io.takhin.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
@@ -93,6 +94,7 @@ class RestoreTopicIT {
                     new TopicRestore.Begin("orders", 1, Map.of(), false),
                     Duration.ofMinutes(1));
         }
+        assertTrue(run("topic describe orders").contains("unfinished"));
         run("topic delete orders --yes");
 
         // When
@@ -100,6 +102,7 @@ class RestoreTopicIT {
 
         // Then
         assertEquals(List.of("0@0=a", "0@1=b", "0@2=c"), committed("orders"));
+        assertFalse(run("topic describe orders").contains("unfinished"));
     }
 
     @Test
@@ -135,8 +138,14 @@ class RestoreTopicIT {
         run("topic delete orders --yes");
 
         // When
-        run("backup restore-topic " + backup + " orders");
-        run("backup restore-topic " + backup + " orders --as renumbered --new-offsets");
+        for (var options : List.of("", " --as renumbered --new-offsets")) {
+            var cli = daemons.cli(1);
+            assertEquals(
+                    ExitCode.OK,
+                    cli.run(("backup restore-topic " + backup + " orders" + options).split(" ", -1)),
+                    cli::err);
+            assertTrue(cli.err().contains("have committed them since: partition 0 from offset 7\n"), cli.err());
+        }
         run("produce orders -p 0");
         run("produce orders -p 1");
 

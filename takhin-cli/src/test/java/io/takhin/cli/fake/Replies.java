@@ -111,6 +111,7 @@ public final class Replies {
                         new ConfigEntry("cleanup.policy", "compact", ConfigEntry.Source.TOPIC, "How old records go."),
                         new ConfigEntry(
                                 "retention.ms", "604800000", ConfigEntry.Source.DEFAULT, "How long records stay.")),
-                "old");
+                "old",
+                null);
     }
 }

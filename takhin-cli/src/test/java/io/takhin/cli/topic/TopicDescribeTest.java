@@ -24,7 +24,7 @@ class TopicDescribeTest {
         var cli = new CliRun(new FakeAdminClient()
                 .answer(
                         AdminMethods.TOPIC_DESCRIBE,
-                        new TopicDescription("orders", "id", 1, 0, partitions, List.of(), null)));
+                        new TopicDescription("orders", "id", 1, 0, partitions, List.of(), null, null)));
 
         // When
         var code = cli.run("topic", "describe", "orders");

@@ -15,7 +15,10 @@ public record TopicDescription(
         @Doc("Its configs, by name.") List<ConfigEntry> configs,
 
         @Doc("The mirror that copies it; absent if there is none.") @Nullable
-        String mirror) {
+        String mirror,
+
+        @Doc("True if backup restore-topic has begun to write it and has not finished; otherwise absent.") @Nullable
+        Boolean restoring) {
 
     @Doc("A partition.")
     public record Partition(

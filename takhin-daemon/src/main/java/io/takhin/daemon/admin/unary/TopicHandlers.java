@@ -68,6 +68,7 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         var statuses = asked.stream().map(call::outcome).toList();
         var moves = new PartitionMoves(backend.metadata());
         var link = topic.mirror();
+        boolean restoring = MirrorLink.RESTORE.equals(link);
         return new TopicDescription(
                 topic.name(),
                 topic.id().toString(),
@@ -77,7 +78,8 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
                         .mapToObj(number -> partition(moves, topic, number, statuses, offline))
                         .toList(),
                 rules.effective(topic.configs()),
-                link == null || link.equals(MirrorLink.RESTORE) ? null : link.mirror());
+                link == null || restoring ? null : link.mirror(),
+                restoring ? true : null);
     }
 
     /**

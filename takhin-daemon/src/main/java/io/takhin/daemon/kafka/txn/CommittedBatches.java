@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -59,6 +61,18 @@ public final class CommittedBatches {
                     }
                 },
                 0);
+    }
+
+    /**
+     * The first offset of a transaction that {@link #end} has aborted, for each partition that has one. Its producer
+     * may have committed it after the restore point.
+     */
+    public SortedMap<Integer, Long> abortedByRestore() {
+        var first = new TreeMap<Integer, Long>();
+        aborted.forEach((producer, all) -> all.stream()
+                .filter(ended -> ended.before() == Long.MAX_VALUE)
+                .forEach(ended -> first.merge(producer.partition(), ended.from(), Math::min)));
+        return first;
     }
 
     private void end(Producer producer, ByteBuffer marker, long offset) {
