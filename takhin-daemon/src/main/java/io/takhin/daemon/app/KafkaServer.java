@@ -23,6 +23,7 @@ import io.takhin.daemon.kafka.api.KafkaSettings;
 import io.takhin.daemon.kafka.group.StreamsGroupHandlers;
 import io.takhin.daemon.kafka.mirror.MirrorPorts;
 import io.takhin.daemon.kafka.mirror.Mirrors;
+import io.takhin.daemon.kafka.mirror.SourceTokens;
 import io.takhin.daemon.kafka.net.KafkaListeners;
 import io.takhin.daemon.kafka.net.ListenerLimits;
 import io.takhin.daemon.kafka.net.ListenerSettings;
@@ -296,6 +297,7 @@ final class KafkaServer implements AutoCloseable {
                 rules,
                 both.groupAdmin(),
                 memory.largeBatches(),
+                new SourceTokens(System::nanoTime),
                 DecompressedSize::exceeds,
                 both.settler()::settle));
         return checks(backend, nodes, core, both);

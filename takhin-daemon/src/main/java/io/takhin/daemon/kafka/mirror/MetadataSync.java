@@ -79,7 +79,7 @@ final class MetadataSync {
     MetadataSync(Mirror mirror, MirrorPorts ports) {
         this.started = mirror;
         this.ports = ports;
-        this.source = new SourceCluster(mirror, ports.memory());
+        this.source = new SourceCluster(mirror, ports);
         this.offsets = new SourceOffsets(mirror, ports);
         this.security = new SourceSecurity(ports);
     }

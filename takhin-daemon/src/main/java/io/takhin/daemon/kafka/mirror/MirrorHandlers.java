@@ -149,7 +149,8 @@ final class MirrorHandlers implements MirrorAdmin {
 
     /** Connects to a source, which must have an id unless that is null, and returns its id. */
     private String contact(MirrorSource source, @Nullable String clusterId, Duration timeout) {
-        try (var client = new SourceCluster(source, clusterId, ports.memory()).within(timeout.dividedBy(2))) {
+        try (var client =
+                new SourceCluster(source, clusterId, ports.memory(), ports.tokens()).within(timeout.dividedBy(2))) {
             var found = attempt(() -> client.layout(List.of())).clusterId();
             if (found.equals(backend.metadata().clusterId())) {
                 throw TakhinException.of(ErrorCode.REFUSED, "the source has the id of this cluster, " + found);
@@ -162,7 +163,7 @@ final class MirrorHandlers implements MirrorAdmin {
     public MirrorCheck.Reply check(MirrorCheck.Request request, Duration timeout) {
         var settings = request.settings();
         validate(request.source(), settings.topics(), settings.groups(), settings.bytesPerSecond());
-        try (var source = new SourceCluster(request.source(), null, ports.memory())
+        try (var source = new SourceCluster(request.source(), null, ports.memory(), ports.tokens())
                 .within(timeout.minus(timeout.dividedBy(10)))) {
             return attempt(new SourceSurvey(ports, source, settings)::run);
         }

@@ -42,6 +42,7 @@ public record MirrorPorts(
         TopicConfigRules rules,
         ConsumerGroupAdmin groups,
         BytePool memory,
+        SourceTokens tokens,
         DecompressionLimit decompression,
         Aborts aborts) {
 

@@ -65,7 +65,7 @@ final class MirrorWorker {
         this.started = mirror;
         this.ports = ports;
         this.producers = new MirroredProducers(ports);
-        this.source = new SourceCluster(mirror, ports.memory());
+        this.source = new SourceCluster(mirror, ports);
     }
 
     /** Whether it connects as a mirror requires now. */
@@ -190,7 +190,7 @@ final class MirrorWorker {
     }
 
     private Fetcher start(HostPort broker, List<Fetcher.Task> tasks) {
-        var fetcher = new Fetcher(this, ports, new SourceCluster(started, ports.memory()), broker, tasks);
+        var fetcher = new Fetcher(this, ports, new SourceCluster(started, ports), broker, tasks);
         Thread.ofPlatform()
                 .daemon()
                 .name("takhin-mirror-fetch-" + started.name())

@@ -83,7 +83,7 @@ final class Promotion {
                 topics.add(MirrorHandlers.topic(ports, mirror, name));
             }
         }
-        try (var source = new SourceCluster(mirror, ports.memory()).within(timeout.dividedBy(3))) {
+        try (var source = new SourceCluster(mirror, ports).within(timeout.dividedBy(3))) {
             var ends = topics.isEmpty() ? Map.<TopicPartition, Long>of() : check(source, topics);
             if (!request.dryRun()) {
                 logCopiedEnds();

@@ -52,6 +52,7 @@ final class SourceCluster implements AutoCloseable {
     private final MirrorSource source;
     private final @Nullable String clusterId;
     private final BytePool memory;
+    private final SourceTokens tokens;
     private final Map<HostPort, SourceConnection> connections = new ConcurrentHashMap<>();
 
     /** The addresses for metadata requests: the one that answered last comes first. */
@@ -64,15 +65,16 @@ final class SourceCluster implements AutoCloseable {
     private volatile boolean aborted;
 
     /** A client for the cluster with this id, or for any if it is null. */
-    SourceCluster(MirrorSource source, @Nullable String clusterId, BytePool memory) {
+    SourceCluster(MirrorSource source, @Nullable String clusterId, BytePool memory, SourceTokens tokens) {
         this.source = source;
         this.clusterId = clusterId;
         this.memory = memory;
+        this.tokens = tokens;
     }
 
     /** A client for the source of a mirror. */
-    SourceCluster(Mirror mirror, BytePool memory) {
-        this(mirror.source(), mirror.sourceClusterId(), memory);
+    SourceCluster(Mirror mirror, MirrorPorts ports) {
+        this(mirror.source(), mirror.sourceClusterId(), ports.memory(), ports.tokens());
     }
 
     /** Limits the time of all further requests together. */
@@ -112,7 +114,7 @@ final class SourceCluster implements AutoCloseable {
                 if (aborted) {
                     throw new IOException("the mirror has stopped");
                 }
-                connection.open(source, deadline);
+                connection.open(source, tokens, deadline);
                 requireClusterId(connection, deadline);
             }
             return type.cast(connection.call(request, versionMax, deadline));

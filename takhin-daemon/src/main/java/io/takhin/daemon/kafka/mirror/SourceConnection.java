@@ -62,7 +62,7 @@ final class SourceConnection implements AutoCloseable {
     }
 
     /** Connects and logs in, until a deadline by {@link System#nanoTime}. */
-    void open(MirrorSource source, long deadlineNanos) throws IOException {
+    void open(MirrorSource source, SourceTokens tokens, long deadlineNanos) throws IOException {
         tcp.connect(new InetSocketAddress(address.host(), address.port()), leftMs(deadlineNanos, CONNECT_MS));
         tcp.setTcpNoDelay(true);
         tcp.setSoTimeout(leftMs(deadlineNanos, SILENCE_MS));
@@ -75,7 +75,7 @@ final class SourceConnection implements AutoCloseable {
         supported.apiKeys().forEach(api -> versions.put(api.apiKey(), api.maxVersion()));
         var sasl = source.sasl();
         if (sasl != null) {
-            SourceLogin.authenticate(this, sasl, deadlineNanos);
+            SourceLogin.authenticate(this, sasl, tokens, deadlineNanos);
         }
     }
 

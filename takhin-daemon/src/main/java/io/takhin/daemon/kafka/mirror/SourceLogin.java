@@ -1,21 +1,14 @@
 package io.takhin.daemon.kafka.mirror;
 
-import com.fasterxml.jackson.core.JsonToken;
 import io.takhin.common.admin.mirror.MirrorSource;
 import io.takhin.common.config.HostPort;
-import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.tls.Pem;
 import io.takhin.daemon.tls.TlsIdentity;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.Socket;
-import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -35,8 +28,6 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
  */
 final class SourceLogin {
 
-    private static final int TOKEN_BYTES_MAX = 64 << 10;
-    private static final int TOKEN_MS = 5000;
     private static final int SCRAM_STEPS = 3;
     private static final Pattern ENDLESS = Pattern.compile(",i=[0-9]{7}");
 
@@ -91,7 +82,8 @@ final class SourceLogin {
     }
 
     /** Logs in. When the session expires, the broker closes the connection, and the next one logs in again. */
-    static void authenticate(SourceConnection connection, MirrorSource.Sasl sasl, long deadlineNanos)
+    static void authenticate(
+            SourceConnection connection, MirrorSource.Sasl sasl, SourceTokens tokens, long deadlineNanos)
             throws IOException {
         var handshake = (SaslHandshakeResponseData)
                 connection.call(new SaslHandshakeRequestData().setMechanism(sasl.mechanism()), 1, deadlineNanos);
@@ -101,7 +93,7 @@ final class SourceLogin {
             case "PLAIN" -> send(connection, utf8("\0" + sasl.user() + "\0" + sasl.secret()), deadlineNanos);
             // RFC 7628
             case "OAUTHBEARER" -> {
-                var token = sasl.tokenUrl().isEmpty() ? sasl.secret() : token(sasl, deadlineNanos);
+                var token = sasl.tokenUrl().isEmpty() ? sasl.secret() : tokens.get(sasl, deadlineNanos);
                 if (send(connection, utf8("n,,\1auth=Bearer " + token + "\1\1"), deadlineNanos).length > 0) {
                     throw new IOException("the login was refused: the token is invalid");
                 }
@@ -148,48 +140,7 @@ final class SourceLogin {
         return response.authBytes();
     }
 
-    /** Gets a token with the client credentials grant (RFC 6749, section 4.4). */
-    private static String token(MirrorSource.Sasl sasl, long deadlineNanos) throws IOException {
-        var http = (HttpURLConnection) URI.create(sasl.tokenUrl()).toURL().openConnection();
-        try {
-            http.setConnectTimeout(SourceConnection.leftMs(deadlineNanos, TOKEN_MS));
-            http.setReadTimeout(http.getConnectTimeout());
-            http.setInstanceFollowRedirects(false);
-            http.setRequestProperty(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(utf8(sasl.user() + ":" + sasl.secret())));
-            http.setDoOutput(true);
-            try (var out = http.getOutputStream()) {
-                out.write(utf8("grant_type=client_credentials"
-                        + (sasl.scope().isEmpty()
-                                ? ""
-                                : "&scope=" + URLEncoder.encode(sasl.scope(), StandardCharsets.UTF_8))));
-            }
-            if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException("the token endpoint answered with status " + http.getResponseCode());
-            }
-            return accessToken(http.getInputStream().readNBytes(TOKEN_BYTES_MAX))
-                    .orElseThrow(() -> new IOException("the token endpoint returned no token"));
-        } finally {
-            http.disconnect();
-        }
-    }
-
-    private static Optional<String> accessToken(byte[] json) {
-        try (var in = RecordJson.factory().createParser(json)) {
-            for (var next = in.nextToken(); next != null; next = in.nextToken()) {
-                if (next == JsonToken.VALUE_STRING && "access_token".equals(in.currentName())) {
-                    return Optional.of(in.getText());
-                }
-            }
-            return Optional.empty();
-        } catch (IOException e) {
-            // Its message would quote the response.
-            return Optional.empty();
-        }
-    }
-
-    private static byte[] utf8(String text) {
+    static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -62,7 +62,7 @@ final class SourceOffsets {
 
     SourceOffsets(Mirror mirror, MirrorPorts ports) {
         this.ports = ports;
-        this.lanes = Stream.generate(() -> new SourceCluster(mirror, ports.memory()))
+        this.lanes = Stream.generate(() -> new SourceCluster(mirror, ports))
                 .limit(LANES_MAX)
                 .toList();
     }

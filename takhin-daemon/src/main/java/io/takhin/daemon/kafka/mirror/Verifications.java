@@ -125,7 +125,7 @@ final class Verifications {
         private @Nullable String deletedEarly;
 
         Running(Mirror mirror, TopicState topic, PartitionId id) {
-            this.source = new SourceCluster(mirror, ports.memory());
+            this.source = new SourceCluster(mirror, ports);
             this.topic = topic;
             this.id = id;
         }

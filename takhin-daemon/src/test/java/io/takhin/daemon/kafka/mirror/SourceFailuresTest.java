@@ -26,7 +26,10 @@ class SourceFailuresTest {
 
     private static SourceCluster client(String address) {
         return new SourceCluster(
-                new MirrorSource(List.of(address), null, null), null, new BytePool("responses", 1 << 20));
+                new MirrorSource(List.of(address), null, null),
+                null,
+                new BytePool("responses", 1 << 20),
+                new SourceTokens(System::nanoTime));
     }
 
     @Test

@@ -1,0 +1,123 @@
+package io.takhin.daemon.kafka.mirror;
+
+import static io.takhin.daemon.kafka.mirror.SourceLogin.utf8;
+
+import com.fasterxml.jackson.core.JsonToken;
+import io.takhin.common.admin.mirror.MirrorSource;
+import io.takhin.common.json.RecordJson;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+
+/**
+ * Gets the OAuth tokens for a node's connections to sources. No error contains a secret. Thread-safe.
+ *
+ * <p>Identity providers limit or bill their tokens, and a mirror opens many connections, several each second while its
+ * logins fail. So logins within a few seconds share one request and its outcome. That is far below the lifetime of a
+ * token, and a refused one is replaced as soon.
+ */
+public final class SourceTokens {
+
+    /** For how long the outcome of a request is shared. */
+    static final Duration SHARED = Duration.ofSeconds(5);
+
+    private static final int TOKEN_BYTES_MAX = 64 << 10;
+    private static final int TOKEN_MS = 5000;
+
+    private record Request(long startNanos, CompletableFuture<String> token) {}
+
+    private final LongSupplier nanoTime;
+    private final Map<MirrorSource.Sasl, Request> requests = new ConcurrentHashMap<>();
+
+    /** Creates it with a monotonic clock. */
+    public SourceTokens(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Returns a token of the login's endpoint, until a deadline by {@link System#nanoTime}. */
+    String get(MirrorSource.Sasl sasl, long deadlineNanos) throws IOException {
+        var own = new Request(nanoTime.getAsLong(), new CompletableFuture<>());
+        requests.values().removeIf(request -> own.startNanos - request.startNanos >= SHARED.toNanos());
+        var earlier = requests.putIfAbsent(sasl, own);
+        if (earlier != null) {
+            return await(earlier, deadlineNanos);
+        }
+        try {
+            var token = request(sasl, deadlineNanos);
+            own.token.complete(token);
+            return token;
+        } catch (IOException | RuntimeException e) {
+            own.token.completeExceptionally(e);
+            throw e;
+        }
+    }
+
+    private static String await(Request request, long deadlineNanos) throws IOException {
+        try {
+            return request.token.get(SourceConnection.leftMs(deadlineNanos, 2 * TOKEN_MS), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new SocketTimeoutException("timed out waiting for the token endpoint");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    /** Gets a token with the client credentials grant (RFC 6749, section 4.4). */
+    private static String request(MirrorSource.Sasl sasl, long deadlineNanos) throws IOException {
+        var http = (HttpURLConnection) URI.create(sasl.tokenUrl()).toURL().openConnection();
+        try {
+            http.setConnectTimeout(SourceConnection.leftMs(deadlineNanos, TOKEN_MS));
+            http.setReadTimeout(http.getConnectTimeout());
+            http.setInstanceFollowRedirects(false);
+            http.setRequestProperty(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(utf8(sasl.user() + ":" + sasl.secret())));
+            http.setDoOutput(true);
+            try (var out = http.getOutputStream()) {
+                out.write(utf8("grant_type=client_credentials"
+                        + (sasl.scope().isEmpty()
+                                ? ""
+                                : "&scope=" + URLEncoder.encode(sasl.scope(), StandardCharsets.UTF_8))));
+            }
+            if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
+                throw new IOException("the token endpoint answered with status " + http.getResponseCode());
+            }
+            return accessToken(http.getInputStream().readNBytes(TOKEN_BYTES_MAX))
+                    .orElseThrow(() -> new IOException("the token endpoint returned no token"));
+        } finally {
+            http.disconnect();
+        }
+    }
+
+    private static Optional<String> accessToken(byte[] json) {
+        try (var in = RecordJson.factory().createParser(json)) {
+            for (var next = in.nextToken(); next != null; next = in.nextToken()) {
+                if (next == JsonToken.VALUE_STRING && "access_token".equals(in.currentName())) {
+                    return Optional.of(in.getText());
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            // Its message would quote the response.
+            return Optional.empty();
+        }
+    }
+}
