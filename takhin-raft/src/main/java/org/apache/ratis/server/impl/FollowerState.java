@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * Here a listener is a follower that starts no elections, for as long as its newest configuration says so. Like every
  * server, it votes whenever it is asked (Raft §6).
  *
+ * <p>In Ratis a granted pre-vote restarts the timer, so a candidate in a minority can keep the other members there
+ * following a leader that they no longer reach. Here they forget that leader after an election timeout.
+ *
  * <p>Thread-safe.
  */
 @NullMarked
@@ -52,6 +55,7 @@ final class FollowerState extends Daemon {
     private final Timestamp earliestElection;
 
     private volatile Timestamp lastContact = Timestamp.currentTime();
+    private volatile Timestamp lastLeaderContact = lastContact;
     private volatile boolean cancelled;
 
     /** Creates the timer of a server that has just become a follower or listener for this reason. */
@@ -67,7 +71,11 @@ final class FollowerState extends Daemon {
     }
 
     void updateLastRpcTime(UpdateType event) {
-        lastContact = Timestamp.currentTime();
+        var now = Timestamp.currentTime();
+        lastContact = now;
+        if (event != UpdateType.REQUEST_VOTE) {
+            lastLeaderContact = now;
+        }
         requestsInProgress.addAndGet(event.requests);
     }
 
@@ -112,10 +120,11 @@ final class FollowerState extends Daemon {
     private void check(TimeDuration timeout) {
         try {
             synchronized (server) {
-                if (!hasExpired(timeout)) {
+                if (!hasLostLeader(timeout)) {
                     return;
                 }
-                if (server.getRaftConf().containsInConf(server.getId(), RaftPeerRole.LISTENER)) {
+                if (!isSilentFor(timeout)
+                        || server.getRaftConf().containsInConf(server.getId(), RaftPeerRole.LISTENER)) {
                     server.getState().setLeader(null, "election timeout");
                 } else {
                     // Cancels this timer.
@@ -127,11 +136,11 @@ final class FollowerState extends Daemon {
         }
     }
 
-    private boolean hasExpired(TimeDuration timeout) {
+    private boolean hasLostLeader(TimeDuration timeout) {
         return isFollowing()
                 && server.isRunning()
                 && requestsInProgress.get() == 0
-                && isSilentFor(timeout)
+                && lastLeaderContact.elapsedTime().compareTo(timeout) >= 0
                 && Timestamp.currentTime().compareTo(earliestElection) >= 0;
     }
 

@@ -20,7 +20,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that starts as a listener. The report in {@code upstream} tests one that becomes a listener later. */
+/** The report in {@code upstream} tests a server that becomes a listener after its start. */
 class FollowerStateTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 2));
@@ -63,6 +63,34 @@ class FollowerStateTest {
             assertNull(leader);
             assertTrue(reply.getServerReply().getSuccess());
             assertTrue(info.isAlive());
+        }
+    }
+
+    @Test
+    void aFollowerForgetsASilentLeaderAlthoughItsPreVotesRestartItsTimer() throws Exception {
+        var other = RaftPeer.newBuilder().setId("n3").setAddress("127.0.0.1:3").build();
+        var group = RaftGroup.valueOf(GROUP, SingleServer.PEER, VOTER, other);
+        try (var server = SingleServer.create(directory, group, new BaseStateMachine())) {
+            // Given
+            server.start();
+            var division = (RaftServerImpl) server.getDivision(GROUP);
+            server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(fromVoter())
+                    .setLeaderTerm(1)
+                    .setLeaderCommit(-1)
+                    .build());
+
+            // When: Ratis reports each vote that it grants to a candidate without a majority
+            long start = System.nanoTime();
+            while (division.getInfo().getLeaderId() != null && System.nanoTime() - start < AWAIT_TIMEOUT_NANOS) {
+                division.getRole()
+                        .getFollowerState()
+                        .ifPresent(timer -> timer.updateLastRpcTime(FollowerState.UpdateType.REQUEST_VOTE));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            }
+
+            // Then
+            assertNull(division.getInfo().getLeaderId());
         }
     }
 
