@@ -63,6 +63,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         every(Duration.ofMillis(500), "check free space", space::check);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
         every(Duration.ofSeconds(1), "expire requests", groups::failExpired);
+        every(Duration.ofSeconds(1), "renew the metadata lease", groups.lease()::renew);
         member.start(this);
         every(
                 Duration.ofMillis(500),

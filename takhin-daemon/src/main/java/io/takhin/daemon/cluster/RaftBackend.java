@@ -129,7 +129,14 @@ public final class RaftBackend implements Backend {
         var server = environment.open(replicas.stateMachines(), registry);
         this.node = server.node();
         this.peers = new Peers(server.peers(), environment.time());
-        this.groups = new RaftGroups(replicas, node, peers, threads.dedicated(), ports.clock(), ports.producerState());
+        this.groups = new RaftGroups(
+                replicas,
+                node,
+                peers,
+                threads.dedicated(),
+                ports.clock(),
+                ports.producerState(),
+                options.tuning().silenceMax());
         groups.replicas()
                 .offline()
                 .replicatedIf(() -> !groups.metadata().isOpen()

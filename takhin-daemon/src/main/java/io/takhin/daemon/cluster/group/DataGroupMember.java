@@ -40,6 +40,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     private final Replicas replicas;
     private final ProducerMemory producers;
     private final IntPredicate replaced;
+    private final MetadataLease lease;
     private final ProducerStarts starts = new ProducerStarts(time()::nanoTime);
     private volatile long electedNanos = time().nanoTime();
     private volatile long leaderNanos = electedNanos;
@@ -53,12 +54,14 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             Signals signals,
             Replicas replicas,
             ProducerMemory producers,
-            IntPredicate replaced) {
+            IntPredicate replaced,
+            MetadataLease lease) {
         super(replica, node, peers);
         this.signals = signals;
         this.replicas = replicas;
         this.producers = producers;
         this.replaced = replaced;
+        this.lease = lease;
         this.proposer = new Proposer(
                 name(),
                 this::submit,
@@ -86,8 +89,12 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     @Override
-    boolean isReplaced() {
-        return replaced.test(number());
+    Optional<String> fence() {
+        // The lease is checked first: one that is renewed in between would hide the metadata that it has brought.
+        if (lease.hasExpired()) {
+            return Optional.of("node " + nodeId() + " has lost contact with the metadata leader");
+        }
+        return replaced.test(number()) ? Optional.of(name() + " is being replaced") : Optional.empty();
     }
 
     /** The {@link #electorate} with the index of its configuration. */

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands and linearizable reads to the leader of a group, which may be this node or another. Retries with a new
@@ -41,6 +42,9 @@ public final class RaftGroupClient {
     private final Submitter local;
     private final Peers peers;
     private final NodeTime time;
+
+    /** When a recent successful {@link #barrier} began; null before the first one. */
+    private volatile @Nullable Long confirmedNanos;
 
     /** Sends to the leader through this node's replica or a peer. */
     RaftGroupClient(LeaderAccess group, Submitter local, Peers peers) {
@@ -142,11 +146,25 @@ public final class RaftGroupClient {
         return barrier(time.nanoTime() + timeout.toNanos());
     }
 
+    /** Whether this replica is known to have applied everything that was committed before a time. */
+    boolean isConfirmedSince(long nanos) {
+        var confirmed = confirmedNanos;
+        return confirmed != null && confirmed - nanos >= 0;
+    }
+
+    private Outcome<Boolean> confirmed(long startNanos) {
+        if (!isConfirmedSince(startNanos)) {
+            confirmedNanos = startNanos;
+        }
+        return Outcome.done(true);
+    }
+
     private CompletableFuture<Outcome<Boolean>> barrier(long deadlineNanos) {
-        var left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - ANSWER_NANOS - time.nanoTime()));
+        long startNanos = time.nanoTime();
+        var left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - ANSWER_NANOS - startNanos));
         return time.completeOnTimeout(group.awaitCommitted(left), false, left)
                 .thenCompose(done -> done
-                        ? CompletableFuture.completedFuture(Outcome.done(true))
+                        ? CompletableFuture.completedFuture(confirmed(startNanos))
                         : group.isGivenUp()
                                 ? CompletableFuture.completedFuture(this.<Boolean>noLeader())
                                 : later(time, () -> barrier(deadlineNanos), deadlineNanos, this.<Boolean>noLeader()));

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -112,20 +113,21 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
 
     /** Appends a checked entry to the log of this node's replica, which must lead. */
     public final CompletableFuture<Outcome<byte[]>> submit(ByteBuffer entry) {
-        if (isReplaced()) {
-            return CompletableFuture.completedFuture(Outcome.reject(Reason.NOT_LEADER, name() + " is being replaced"));
+        var fence = fence();
+        if (fence.isPresent()) {
+            return CompletableFuture.completedFuture(Outcome.reject(Reason.NOT_LEADER, fence.get()));
         }
         return submitEntry(entry)
                 .thenApply(submitted ->
-                        isReplaced() ? new Outcome.Unknown<>(name() + " is being replaced") : outcome(submitted));
+                        fence().<Outcome<byte[]>>map(Outcome.Unknown::new).orElseGet(() -> outcome(submitted)));
     }
 
     /**
-     * Whether the metadata has given up this Raft group. It can still elect a leader if lost nodes return, but what it
-     * commits then may never reach its replacement, and must not be acknowledged.
+     * Why this replica must not acknowledge entries: the metadata has given up its Raft group, or may have. The group
+     * can still elect a leader if lost nodes return, but what it commits then may never reach its replacement.
      */
-    boolean isReplaced() {
-        return false;
+    Optional<String> fence() {
+        return Optional.empty();
     }
 
     private static Outcome<byte[]> outcome(Submitted submitted) {

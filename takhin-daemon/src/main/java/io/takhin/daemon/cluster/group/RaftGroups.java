@@ -47,6 +47,7 @@ public final class RaftGroups {
     private final NodeTime time;
     private final ProducerMemory producers;
     private final Signals signals;
+    private final MetadataLease lease;
     private final Function<RaftGroupReplica<DataGroup>, DataGroupMember> members;
 
     /** The groups whose replicas the node's server runs. */
@@ -56,7 +57,8 @@ public final class RaftGroups {
             Peers peers,
             ThreadFactory proposers,
             Clock clock,
-            StateLimit producerState) {
+            StateLimit producerState,
+            Duration silenceMax) {
         this.node = node;
         this.time = peers.time();
         this.producers = new ProducerMemory(
@@ -65,6 +67,7 @@ public final class RaftGroups {
                         .map(group -> group.machine().image())
                         .toList());
         this.metadata = new RaftGroupMember<>(replicas.metadata(), node, peers);
+        this.lease = new MetadataLease(metadata, silenceMax);
         this.members = replica -> new DataGroupMember(
                 replica,
                 node,
@@ -74,7 +77,8 @@ public final class RaftGroups {
                 replicas.signals(),
                 replicas.replicas(),
                 producers,
-                number -> image().control().isGivenUp(number));
+                number -> image().control().isGivenUp(number),
+                lease);
         replicas.data().forEach(this::add);
 
         this.replicas = replicas.replicas();
@@ -108,6 +112,11 @@ public final class RaftGroups {
     /** The metadata group. */
     public RaftGroupMember<MetadataGroup> metadata() {
         return metadata;
+    }
+
+    /** The lease without which the data groups on this node acknowledge nothing. */
+    public MetadataLease lease() {
+        return lease;
     }
 
     /** The data groups with a replica on this node, by number. */

@@ -10,6 +10,7 @@ import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery.LogEnd;
 import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.MetadataLease;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MetadataClient;
@@ -47,10 +48,16 @@ public record DataGroupRecovery(
 
     private static final long REGROUPING_NANOS = 5_000_000_000L;
 
+    /** A node may have renewed its lease this much later than it last answered this node, which polls it. */
+    private static final Duration POLL_MARGIN = Duration.ofSeconds(1);
+
     /** Recovers a group, and waits until the new one serves its partitions. */
     public ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout) {
         long deadline = groups.time().nanoTime() + timeout.toNanos();
         metadata.refresh(timeout);
+        if (!request.dryRun()) {
+            awaitExpiredLeases(request.group(), deadline);
+        }
         awaitOtherRegrouping(request.group(), deadline);
         var image = metadata.image();
         var lost = image.control().placed().stream()
@@ -78,6 +85,32 @@ public record DataGroupRecovery(
                 survivor.map(String::valueOf).orElse(null),
                 RaftGroupIds.dataName(next.group()),
                 image.partitionsIn(lost.group()));
+    }
+
+    /**
+     * Waits until the unreachable nodes of a data group acknowledge no records any more, in case they still run and
+     * have clients; see {@link MetadataLease}. Nodes whose port is closed have crashed, and need no wait.
+     */
+    private void awaitExpiredLeases(String group, long deadline) {
+        long leftMs = metadata.control().placed().stream()
+                .filter(placement -> RaftGroupIds.dataName(placement.group()).equals(group))
+                .flatMap(placement -> placement.nodes().stream())
+                .filter(node -> !monitor.alive(node) && !monitor.isPortClosed(node))
+                .mapToLong(node -> groups.lease().duration().plus(POLL_MARGIN).toMillis() - monitor.silentMs(node))
+                .max()
+                .orElse(0);
+        if (leftMs <= 0) {
+            return;
+        }
+        long end = groups.time().nanoTime() + leftMs * 1_000_000;
+        if (end - deadline > 0) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "the unreachable nodes of " + group + " may accept records for "
+                                    + Math.ceilDiv(leftMs, 1000) + " s more")
+                    .withHint("try again then, or allow more time with --timeout");
+        }
+        var _ = groups.signals().await(Optional::empty, end);
     }
 
     /** Only one regrouping runs at a time. One of data groups that have their leaders ends within seconds. */

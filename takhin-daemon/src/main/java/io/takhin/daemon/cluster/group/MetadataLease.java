@@ -1,0 +1,52 @@
+package io.takhin.daemon.cluster.group;
+
+import io.takhin.daemon.cluster.apply.MetadataGroup;
+import io.takhin.daemon.port.NodeTime;
+import java.time.Duration;
+
+/**
+ * Limits how long the data groups of a node acknowledge entries by outdated metadata. A data group can have its
+ * majority among nodes that are paused or disconnected from the metadata group, and those don't learn that it has been
+ * replaced. So they stop when their lease expires, and a recovery waits for that. Each linearizable read of the
+ * metadata renews the lease from the time at which it began, so a reply that arrives after a pause does not.
+ * Thread-safe.
+ */
+public final class MetadataLease {
+
+    private final RaftGroupMember<MetadataGroup> metadata;
+    private final NodeTime time;
+    private final Duration duration;
+    private volatile long unplacedNanos;
+
+    /** The lease lasts three times as long as a node may be silent, so that it outlasts elections. */
+    MetadataLease(RaftGroupMember<MetadataGroup> metadata, Duration silenceMax) {
+        this.metadata = metadata;
+        this.time = metadata.time();
+        this.duration = silenceMax.multipliedBy(3);
+        this.unplacedNanos = time.nanoTime();
+    }
+
+    /** How long a node acknowledges entries after its last contact with the metadata leader. */
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Renews the lease in the background; to be called about once a second. */
+    public void renew() {
+        if (isNeeded()) {
+            var _ = metadata.client().barrier(duration.dividedBy(3));
+        } else {
+            unplacedNanos = time.nanoTime();
+        }
+    }
+
+    boolean hasExpired() {
+        long oldest = time.nanoTime() - duration.toNanos();
+        return !metadata.client().isConfirmedSince(oldest) && unplacedNanos - oldest < 0 && isNeeded();
+    }
+
+    /** Without placements all Raft groups have the same voters, and no data group is replaced. */
+    private boolean isNeeded() {
+        return metadata.machine().newest().image().control().isPlaced();
+    }
+}
