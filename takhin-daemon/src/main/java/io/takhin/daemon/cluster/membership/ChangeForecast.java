@@ -48,7 +48,12 @@ record ChangeForecast(
                                 .flatMap(id -> outlook.keepingOn(id).stream())
                                 .distinct()
                                 .toList(),
-                leaving.isEmpty() ? List.of() : outlook.shrinking(joining));
+                leaving.isEmpty()
+                        ? List.of()
+                        : Stream.concat(
+                                        outlook.shrinking(joining).stream(),
+                                        joining > 0 ? Stream.empty() : outlook.vacatedRacks(leaving).stream())
+                                .toList());
     }
 
     /** The reply to the request, for the nodes that are alive now. */

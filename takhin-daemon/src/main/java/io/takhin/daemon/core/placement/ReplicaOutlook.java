@@ -29,6 +29,9 @@ public record ReplicaOutlook(
         List<PlacementNode> nodes,
         Supplier<List<PlacementMove>> later) {
 
+    /** With fewer racks, one of them has at least half of the replicas of each partition. */
+    private static final int RACKS_MIN = 3;
+
     /** Copies the lists. */
     public ReplicaOutlook {
         groups = List.copyOf(groups);
@@ -122,6 +125,28 @@ public record ReplicaOutlook(
                                     "add a node with takhin add-voter"))
                             .filter(_ -> left < wanted);
                 })
+                .toList();
+    }
+
+    /** The racks that have no nodes but these, if too few racks remain to survive the loss of one. */
+    public List<Obstacle> vacatedRacks(List<Integer> leaving) {
+        var remaining = racks(node -> !leaving.contains(node));
+        if (remaining.size() >= RACKS_MIN) {
+            return List.of();
+        }
+        return racks(leaving::contains).stream()
+                .filter(rack -> !remaining.contains(rack))
+                .map(rack -> new Obstacle(
+                        "rack " + rack + " will have no nodes, so the loss of another rack can stop the cluster",
+                        "use takhin add-voter to keep nodes in three racks"))
+                .toList();
+    }
+
+    private List<String> racks(IntPredicate among) {
+        return nodes.stream()
+                .filter(node -> among.test(node.id()) && !node.rack().isEmpty())
+                .map(PlacementNode::rack)
+                .distinct()
                 .toList();
     }
 

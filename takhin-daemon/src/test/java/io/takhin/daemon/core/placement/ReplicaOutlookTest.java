@@ -109,6 +109,22 @@ class ReplicaOutlookTest {
         assertEquals(2, outlook.toleranceAfterEmptying(1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"abbcc, true", "abbbb, true", "aabbc, false", "abcdd, false", "aaaaa, false"})
+    void warnsIfTheRemovalOfNodeOneLeavesTooFewRacks(String racks, boolean warns) {
+        // Given
+        var nodes = IntStream.rangeClosed(1, racks.length())
+                .mapToObj(
+                        id -> new PlacementNode(node(id, 'u').address(), racks.substring(id - 1, id), State.USABLE, 0))
+                .toList();
+
+        // When
+        var found = new ReplicaOutlook(List.of(), _ -> true, _ -> true, nodes, List::of).vacatedRacks(List.of(1));
+
+        // Then
+        assertEquals(warns, found.toString().contains("rack a will have no nodes"), found::toString);
+    }
+
     @Test
     void callsReplicasDistributedOnlyIfNothingIsMissing() {
         assertEquals(List.of(), outlook("uuuuu", "123").unbalanced());
