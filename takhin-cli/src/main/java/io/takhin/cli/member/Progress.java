@@ -24,7 +24,7 @@ final class Progress {
 
     /** The condition of a removal. */
     static final String EMPTIED =
-            ": in a distributed cluster the replicas move to other nodes first; see: takhin members";
+            ": the node is removed when its replicas have moved to other nodes; see: takhin members";
 
     private Progress() {}
 
@@ -41,7 +41,7 @@ final class Progress {
         var done = new CountDownLatch(1);
         var watcher = Thread.ofVirtual()
                 .name("takhin-progress")
-                .start(() -> watch(clients, invocation, "not started" + condition, done));
+                .start(() -> watch(clients, invocation, "waiting" + condition, done));
         try {
             return clients.call(invocation, method, request);
         } finally {

@@ -324,7 +324,7 @@ class MemberCommandsTest {
         // Then
         assertEquals(ExitCode.OK, code);
         assertEquals("""
-            not started: node 5 must answer at db5:7000
+            waiting: node 5 must answer at db5:7000
             add-voter 5: step 1 of 1, node 5 is 1234 entries behind
             """, cli.err());
     }
@@ -350,7 +350,7 @@ class MemberCommandsTest {
         // Then
         assertEquals(ExitCode.OK, code, cli.err());
         assertEquals(
-                "not started: in a distributed cluster the replicas move to other nodes first; see: takhin members\n",
+                "waiting: the node is removed when its replicas have moved to other nodes; see: takhin members\n",
                 cli.err());
     }
 
