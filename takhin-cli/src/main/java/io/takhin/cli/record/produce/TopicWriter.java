@@ -125,7 +125,8 @@ final class TopicWriter implements AutoCloseable {
         checkOn();
         long leftNs = delivery.leftNs(inFlight.progressNs());
         if (leftNs <= 0) {
-            throw unknown("timed out waiting for an acknowledgement of topic " + topic);
+            throw unknown("timed out waiting for an acknowledgement of topic " + topic
+                    + ", which may lack a leader (see takhin health)");
         }
         inFlight.awaitChange(leftNs);
     }
