@@ -3,6 +3,7 @@ package io.takhin.daemon.direct;
 import io.takhin.common.net.BytePool;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.FaultHandler;
@@ -121,6 +122,11 @@ final class AppendWorker {
                     state.apply(command).forEach(DirectPartition::signal);
                     applied.complete(null);
                 }
+                case AppendTask.Resume(var partition, var attempted) -> {
+                    acknowledge();
+                    resume(partition);
+                    attempted.complete(null);
+                }
                 case AppendTask.Barrier(var reached) -> {
                     acknowledge();
                     reached.complete(null);
@@ -196,6 +202,23 @@ final class AppendWorker {
         }
     }
 
+    private void resume(DirectPartition partition) {
+        if (!partition.suspended()) {
+            return;
+        }
+        try {
+            state.recover(partition);
+            partition.resume();
+            partition.signal();
+        } catch (IOException e) {
+            space.check();
+            // A write to a mapped index does not name its cause, so any error counts as a full disk while it is full.
+            if (space.refusal(AppendOrigin.COORDINATOR).isEmpty()) {
+                failed(partition, e);
+            }
+        }
+    }
+
     private void acknowledge() {
         if (flushing instanceof FlushMode.BeforeAnswer(var pool)) {
             flush(pool);
@@ -241,7 +264,8 @@ final class AppendWorker {
 
     private void failed(DirectPartition partition, IOException e) {
         space.check();
-        if (partition.fail("log of partition " + partition.id() + " failed: " + e.getMessage())) {
+        if (!partition.suspendIfFull(e)
+                && partition.fail("log of partition " + partition.id() + " failed: " + e.getMessage())) {
             faults.storageFailed("log of partition " + partition.id(), e);
         }
     }

@@ -44,9 +44,14 @@ record CommandSegment(Path path, long firstIndex) {
         }
     }
 
+    /** The file of the segment with this first index. */
+    static Path path(Path directory, long firstIndex) {
+        return directory.resolve("%020d%s".formatted(firstIndex, SUFFIX));
+    }
+
     /** Creates an empty segment, durably. */
     static CommandSegment create(Path directory, long firstIndex) throws IOException {
-        var segment = new CommandSegment(directory.resolve("%020d%s".formatted(firstIndex, SUFFIX)), firstIndex);
+        var segment = new CommandSegment(path(directory, firstIndex), firstIndex);
         try (var channel = FileChannel.open(
                 segment.path,
                 StandardOpenOption.CREATE,

@@ -1,6 +1,7 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -23,6 +24,10 @@ record DecidedChange<T>(
 
     void answerNow() {
         pending.answer.complete(answer);
+    }
+
+    void answerRejected(Rejection rejection) {
+        pending.answer.complete(new Outcome.Rejected<>(rejection));
     }
 
     void answerUnknown(String message) {

@@ -4,23 +4,32 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.ReplicaLog;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A served partition: its log and the listeners for appends. Only its {@link AppendWorker} changes the log.
  *
  * <pre>
- * serving → failed             a write failed: reads continue, appends are rejected until the next start
- * serving, failed → deleted    the topic was deleted
+ * serving → suspended            the disk was full: appends are rejected, and reads may fail
+ * suspended → serving            the disk has space again, and the log is recovered
+ * serving, suspended → failed    another I/O error: appends are rejected until the next start
+ * any → deleted                  the topic was deleted
  * </pre>
  */
 final class DirectPartition {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectPartition.class);
 
     private final TopicState topic;
     private final ReplicaLog log;
@@ -28,6 +37,8 @@ final class DirectPartition {
     private final AtomicBoolean dirty = new AtomicBoolean();
     private final AtomicBoolean readFailed = new AtomicBoolean();
     private final AtomicReference<@Nullable Rejection> refusal = new AtomicReference<>();
+    private final AtomicReference<@Nullable Rejection> suspension = new AtomicReference<>();
+    private final AtomicInteger resumptions = new AtomicInteger();
     private volatile boolean deleted;
 
     DirectPartition(TopicState topic, ReplicaLog log) {
@@ -54,7 +65,50 @@ final class DirectPartition {
 
     /** Why appends are rejected; empty if they are accepted. */
     Optional<Rejection> refusal() {
-        return Optional.ofNullable(refusal.get());
+        var permanent = refusal.get();
+        return Optional.ofNullable(permanent != null ? permanent : suspension.get());
+    }
+
+    /** Suspends the partition if a full disk has caused an error; false for any other error. */
+    boolean suspendIfFull(IOException e) {
+        if (OfflineCause.of(e) != OfflineCause.DISK_FULL) {
+            return false;
+        }
+        var rejection = new Rejection(
+                Rejection.Reason.STORAGE_FULL,
+                "the disk is full; partition " + id() + " continues when space has been freed");
+        if (suspension.compareAndSet(null, rejection)) {
+            LOG.atWarn()
+                    .addKeyValue("partition", id())
+                    .addKeyValue("problem", e.getMessage())
+                    .log("The disk is full; the partition continues when space has been freed");
+        }
+        return true;
+    }
+
+    /** Whether the log has to be recovered once the disk has space. */
+    boolean suspended() {
+        return suspension.get() != null && refusal.get() == null;
+    }
+
+    /** Accepts appends again, after the log has been recovered. */
+    void resume() {
+        resumptions.incrementAndGet();
+        suspension.set(null);
+        LOG.atInfo().addKeyValue("partition", id()).log("The partition continues after a full disk");
+    }
+
+    /** The argument for {@link #wasSuspendedSince}. */
+    int resumptions() {
+        return resumptions.get();
+    }
+
+    /**
+     * Whether the partition has been suspended at any time since {@link #resumptions} was called. Recovery closes the
+     * files that other threads are using, so their errors during that time are not faults of the disk.
+     */
+    boolean wasSuspendedSince(int resumptionsBefore) {
+        return suspended() || resumptions.get() != resumptionsBefore;
     }
 
     /** Marks the partition as failed after a write error; true for the first one. */

@@ -3,6 +3,7 @@ package io.takhin.daemon.direct;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.metadata.CommandLog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * remaining segments lead to the latest state.
  *
  * <p>On opening, an incomplete frame at the very end is truncated: it was never acknowledged. Any other damage after
- * the newest valid snapshot is an error. After a failed write, further appends fail: only reopening shows what is on
- * disk.
+ * the newest valid snapshot is an error. A write that fails on a full disk is rolled back. After any other failed
+ * write, further appends fail: only reopening shows what is on disk.
  */
 public final class FileCommandLog implements CommandLog {
 
@@ -73,14 +74,37 @@ public final class FileCommandLog implements CommandLog {
             DurableFiles.writeFully(channel, frame);
             channel.force(false);
         } catch (IOException e) {
-            failed = true;
-            throw new IOException(
-                    segment.path() + " can't be written at byte " + position + ": " + e.getMessage()
-                            + "; check the disk and restart the node",
-                    e);
+            throw rolledBack(e, segment.path() + " can't be written at byte " + position, () -> {
+                channel.truncate(position);
+                channel.force(false);
+            });
         }
         lastIndex += commands.size();
         return lastIndex;
+    }
+
+    @FunctionalInterface
+    private interface Rollback {
+        void run() throws IOException;
+    }
+
+    /**
+     * Rolls back a write that failed on a full disk. Returns the exception to throw, as {@link CommandLog} defines it.
+     */
+    private IOException rolledBack(IOException failure, String what, Rollback rollback) {
+        if (OfflineCause.of(failure) == OfflineCause.DISK_FULL) {
+            try {
+                rollback.run();
+                return failure;
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+        }
+        failed = true;
+        var permanent = new IOException(what + ": " + failure.getMessage() + "; check the disk and restart the node");
+        // Not as the cause, by which callers would recognize a full disk.
+        permanent.addSuppressed(failure);
+        return permanent;
     }
 
     @Override
@@ -115,7 +139,14 @@ public final class FileCommandLog implements CommandLog {
         long olderIndex = snapshot.index();
         MetadataSnapshotFile.write(directory, index, image);
         snapshot = new Snapshot(index, image);
-        var next = CommandSegment.create(directory, index + 1);
+        CommandSegment next;
+        try {
+            next = CommandSegment.create(directory, index + 1);
+        } catch (IOException e) {
+            // The present segment continues, and recovery would skip it if a later one existed.
+            var path = CommandSegment.path(directory, index + 1);
+            throw rolledBack(e, path + " can't be created", () -> DurableFiles.delete(path));
+        }
         channel.close();
         channel = FileChannel.open(next.path(), StandardOpenOption.WRITE, StandardOpenOption.APPEND);
         segment = next;

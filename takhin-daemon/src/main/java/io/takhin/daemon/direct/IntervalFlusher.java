@@ -58,12 +58,15 @@ final class IntervalFlusher {
         dirty.drainTo(batch);
         for (var partition : batch) {
             partition.markClean();
+            int resumptions = partition.resumptions();
             try {
                 if (partition.refusal().isEmpty()) {
                     partition.log().flush();
                 }
             } catch (IOException e) {
-                failed(partition, e);
+                if (!partition.wasSuspendedSince(resumptions) && !partition.suspendIfFull(e)) {
+                    failed(partition, e);
+                }
             }
         }
     }

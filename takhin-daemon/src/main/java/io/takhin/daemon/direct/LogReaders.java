@@ -86,14 +86,25 @@ final class LogReaders {
     }
 
     private <T> void run(DirectPartition partition, ReadOperation<T> operation, CompletableFuture<Outcome<T>> answer) {
+        int resumptions = partition.resumptions();
         try {
-            answer.complete(operation.read());
+            var outcome = operation.read();
+            // A log that was closed for its recovery answers like a deleted one.
+            boolean closed = outcome instanceof Outcome.Rejected<T>(var rejection)
+                    && rejection.reason() == Reason.UNKNOWN_PARTITION
+                    && partition.wasSuspendedSince(resumptions);
+            answer.complete(closed ? suspended(partition) : outcome);
         } catch (IOException e) {
-            answer.complete(failed(partition, e));
+            answer.complete(
+                    partition.wasSuspendedSince(resumptions) || partition.suspendIfFull(e)
+                            ? suspended(partition)
+                            : failed(partition, e));
         } catch (RuntimeException e) {
             if (partition.deleted()) {
                 // The topic was deleted during the read, which closed its files.
                 answer.complete(gone(partition));
+            } else if (partition.wasSuspendedSince(resumptions)) {
+                answer.complete(suspended(partition));
             } else {
                 answer.completeExceptionally(e);
             }
@@ -109,6 +120,12 @@ final class LogReaders {
         }
         return Outcome.reject(
                 Reason.STORAGE_FAILED, "partition " + partition.id() + " can't be read: " + e.getMessage());
+    }
+
+    private static <T> Outcome<T> suspended(DirectPartition partition) {
+        return Outcome.reject(
+                Reason.STORAGE_FAILED,
+                "partition " + partition.id() + " can't be read until space has been freed on the disk");
     }
 
     private static <T> Outcome<T> gone(DirectPartition partition) {

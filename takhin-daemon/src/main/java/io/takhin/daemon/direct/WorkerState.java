@@ -115,6 +115,18 @@ final class WorkerState {
         return Outcome.done(reply.value());
     }
 
+    /**
+     * Recovers a log after a failed write, with exactly the records of the image. They are durable and visible then.
+     */
+    void recover(DirectPartition partition) throws IOException {
+        var state = with(partition).partition(partition.id());
+        ports.logs().recover(partition.id());
+        partition.log().flush();
+        // The image lacks the batches of the failed write, so their retries would be appended a second time.
+        partition.log().revertTo(state.endOffset());
+        trimLog(partition, state.startOffset());
+    }
+
     /** Applies a command of {@link DataMaintenance}. Returns the partitions whose start offset has advanced. */
     List<DirectPartition> apply(DataCommand command) {
         var applied = DataMachine.command(image, 0, command);

@@ -190,6 +190,14 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     }
 
     @Override
+    public void recover(PartitionId partition) throws IOException {
+        var log = resting.find(partition);
+        if (log.isPresent()) {
+            log.get().recover();
+        }
+    }
+
+    @Override
     public OptionalInt repair(TopicState topic, PartitionId partition, PartitionState state, Batches source)
             throws IOException {
         close(partition);

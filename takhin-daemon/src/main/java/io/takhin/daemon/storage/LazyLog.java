@@ -172,6 +172,23 @@ final class LazyLog implements ReplicaLog {
         return ifOpen();
     }
 
+    /**
+     * Replaces the open log by one that is recovered from its files. The closed one stays in its place if that fails,
+     * so that the checkpoints keep its offsets. Must not be called concurrently with {@link #remove}.
+     */
+    void recover() throws IOException {
+        if (open != null) {
+            change(_ -> false, failed -> {
+                failed.changes().markDeleted();
+                failed.unified().closeQuietly();
+                var recovered = all.recover(failed);
+                opened(recovered);
+                // The configs may have changed while the log was being opened.
+                configure();
+            });
+        }
+    }
+
     /** Called when the store has been closed. */
     synchronized void stop() {
         removed = true;

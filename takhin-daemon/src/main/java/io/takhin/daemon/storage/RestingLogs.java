@@ -200,6 +200,25 @@ final class RestingLogs {
         }
     }
 
+    /** Opens the files of a log that was closed after a failed write, as after a crash. */
+    KafkaReplicaLog recover(KafkaReplicaLog failed) throws IOException {
+        var lastRun =
+                new LastShutdown(false, failed.startOffset(), failed.unified().recoveryPoint());
+        var log = store.openLog(topic(failed.id()), failed.id(), lastRun);
+        try {
+            if (log.endOffset() < failed.endOffset()) {
+                throw new IOException(
+                        log.unified().dir() + " ends at offset " + log.endOffset() + ", not at " + failed.endOffset());
+            }
+            log.advanceHighWatermark(failed.highWatermark());
+        } catch (IOException e) {
+            log.unified().closeQuietly();
+            throw e;
+        }
+        store.maintenance().verified(failed.id());
+        return log;
+    }
+
     private boolean isDiskFull() {
         try {
             return FreeSpace.of(store.options.directory()).usableBytes() < FREE_BYTES_MIN;

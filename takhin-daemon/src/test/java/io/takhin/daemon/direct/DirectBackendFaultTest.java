@@ -41,11 +41,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a {@link DirectBackend} with failing, full and slow disks, and under overload. */
 class DirectBackendFaultTest {
 
     private final IOException broken = new IOException("disk broken in a test");
+    private final IOException full = new IOException("No space left on device");
+    private volatile Optional<IOException> onCommand = Optional.empty();
 
     @TempDir
     Path data;
@@ -68,7 +71,7 @@ class DirectBackendFaultTest {
                 real.logs(),
                 real.rules(),
                 real.store(),
-                real.commands(),
+                FaultyLogs.failing(real.commands(), () -> onCommand),
                 freeBytes::get,
                 faults,
                 real.clock(),
@@ -188,6 +191,67 @@ class DirectBackendFaultTest {
         assertEquals(List.of("0=a"), valuesFrom(served, partition, 0));
         assertEquals(0, done(served.append(other, durable(batch("x")))).baseOffset());
         assertEquals(1, faults.storage().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continuesAfterAFullDiskWithoutTheRecordsOfTheFailedWrite(boolean always) throws Exception {
+        // Given
+        var flush = always ? new FlushPolicy.Always() : FlushPolicy.Interval.DEFAULT;
+        var served = start(flush);
+        var partition = orders(served);
+        done(served.append(partition, durable(batch("trimmed", "a"))));
+        done(served.trim(partition, 1, ChangeOptions.DEFAULT));
+        logs.afterAppend = Optional.of(full);
+        logs.onRecover = Optional.of(full);
+        var failed = served.append(partition, durable(batch("b"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        logs.afterAppend = Optional.empty();
+        await(() -> logs.recoveries.get() > 0);
+        assertInstanceOf(Outcome.Unknown.class, failed);
+        assertTrue(refusedWith(served, partition, Reason.STORAGE_FULL));
+
+        // When
+        logs.onRecover = Optional.empty();
+
+        // Then
+        await(() -> !refusedWith(served, partition, Reason.STORAGE_FULL));
+        assertEquals(List.of("1=a", "2=x"), valuesFrom(served, partition, 1));
+        assertEquals(1, done(served.read(partition, readAt(1))).startOffset());
+        served.close();
+        assertEquals(List.of("1=a", "2=x"), valuesFrom(start(flush), partition, 1));
+        assertEquals(List.of(), faults.storage());
+    }
+
+    @Test
+    void reportsALogThatCannotBeRecoveredAfterAFullDisk() throws Exception {
+        // Given
+        var served = start(FlushPolicy.Interval.DEFAULT);
+        var partition = orders(served);
+        logs.onAppend = Optional.of(full);
+        logs.onRecover = Optional.of(broken);
+
+        // When
+        served.append(partition, durable(batch("a"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
+
+        // Then
+        await(() -> !faults.storage().isEmpty());
+        assertTrue(refusedWith(served, partition, Reason.STORAGE_FAILED));
+    }
+
+    @Test
+    void changesTheMetadataAgainAfterAFullDisk() throws Exception {
+        // Given
+        var served = start(FlushPolicy.Interval.DEFAULT);
+        orders(served);
+        onCommand = Optional.of(full);
+        assertEquals(Reason.STORAGE_FULL, refused(served.delete("orders", ChangeOptions.DEFAULT)));
+
+        // When
+        onCommand = Optional.empty();
+
+        // Then
+        done(served.delete("orders", ChangeOptions.DEFAULT));
+        assertEquals(List.of(), faults.storage());
     }
 
     @Test

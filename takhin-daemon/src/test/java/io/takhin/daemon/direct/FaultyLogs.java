@@ -2,6 +2,7 @@ package io.takhin.daemon.direct;
 
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.port.metadata.CommandLog;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** A real log store that can fail or block. */
 final class FaultyLogs {
@@ -23,6 +25,11 @@ final class FaultyLogs {
     volatile Optional<IOException> onRead = Optional.empty();
     volatile Optional<IOException> onCreate = Optional.empty();
     volatile Optional<IOException> onDelete = Optional.empty();
+    volatile Optional<IOException> onRecover = Optional.empty();
+
+    /** While set, appends fail after they have written their batches. */
+    volatile Optional<IOException> afterAppend = Optional.empty();
+
     volatile Optional<RuntimeException> bugOnAppend = Optional.empty();
 
     /** Flushes wait for this gate. */
@@ -35,6 +42,7 @@ final class FaultyLogs {
     volatile CountDownLatch createGate = new CountDownLatch(0);
 
     final AtomicInteger flushes = new AtomicInteger();
+    final AtomicInteger recoveries = new AtomicInteger();
 
     FaultyLogs(ReplicaStore real) {
         this.real = real;
@@ -63,6 +71,10 @@ final class FaultyLogs {
                     if (method.getName().equals("delete") && onDelete.isPresent()) {
                         throw onDelete.get();
                     }
+                    if (method.getName().equals("recover")) {
+                        recoveries.incrementAndGet();
+                        pass(new CountDownLatch(0), onRecover);
+                    }
                     var result = forward(real, method, arguments);
                     return method.getName().equals("replica") ? ((Optional<?>) result).map(this::faulty) : result;
                 });
@@ -72,6 +84,21 @@ final class FaultyLogs {
         return Proxy.newProxyInstance(
                 ReplicaLog.class.getClassLoader(), new Class<?>[] {ReplicaLog.class}, (_, method, arguments) -> {
                     before(method.getName());
+                    var result = forward(log, method, arguments);
+                    if (method.getName().equals("appendHidden")) {
+                        pass(new CountDownLatch(0), afterAppend);
+                    }
+                    return result;
+                });
+    }
+
+    /** A command log whose appends fail while there is a failure. */
+    static CommandLog failing(CommandLog log, Supplier<Optional<IOException>> failure) {
+        return (CommandLog) Proxy.newProxyInstance(
+                CommandLog.class.getClassLoader(), new Class<?>[] {CommandLog.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("append")) {
+                        pass(new CountDownLatch(0), failure.get());
+                    }
                     return forward(log, method, arguments);
                 });
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.Decision;
@@ -15,6 +16,7 @@ import io.takhin.daemon.core.metadata.MetadataCommand.DeleteTopic;
 import io.takhin.daemon.core.metadata.MetadataCommand.FormatCluster;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +79,28 @@ class FileCommandLogTest {
             return files.filter(file -> file.toString().endsWith(suffix))
                     .sorted()
                     .toList();
+        }
+    }
+
+    @Test
+    void continuesItsSegmentIfTheDiskIsTooFullForTheNextOne() throws Exception {
+        // Given
+        var full = Path.of("/dev/full");
+        assumeTrue(Files.isWritable(full));
+        var first = everyKind().subList(0, 2);
+        try (var log = open()) {
+            log.append(first);
+            Files.createSymbolicLink(CommandSegment.path(directory, 3), full);
+
+            // When
+            var failure = assertThrows(IOException.class, () -> log.snapshot(2, image(first)));
+            log.append(everyKind().subList(2, 6));
+
+            // Then
+            assertEquals(OfflineCause.DISK_FULL, OfflineCause.of(failure));
+        }
+        try (var log = open()) {
+            assertEquals(everyKind().subList(2, 6), replay(log, 2));
         }
     }
 

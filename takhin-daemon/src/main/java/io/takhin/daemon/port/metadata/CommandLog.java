@@ -5,7 +5,10 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import java.io.IOException;
 import java.util.List;
 
-/** The durable log of metadata commands on a standalone node. Used by one thread. */
+/**
+ * The durable log of metadata commands on a standalone node. Used by one thread. An exception whose cause is a full
+ * disk leaves the commands unchanged and the log usable; after any other one it must be reopened.
+ */
 public interface CommandLog extends AutoCloseable {
 
     /** The index of the last command, 0 for none. */

@@ -276,6 +276,12 @@ public abstract sealed class KafkaPartitionLog implements PartitionLog permits K
 
     IOException failed(String action, Exception e) {
         var kind = e instanceof IOException || e instanceof KafkaStorageException ? " failed in " : " was rejected in ";
+        var fullDisk = failure.ofFullDisk();
+        if (e instanceof KafkaStorageException && e.getCause() == null && fullDisk.isPresent()) {
+            // Kafka refuses all operations after a failure, which may be that of a background task, without its cause.
+            return new IOException(
+                    action + kind + log.dir() + ": " + fullDisk.get().getMessage(), fullDisk.get());
+        }
         // Kafka's message names the directory again, but not the cause.
         var cause = e.getCause() == null ? e : e.getCause();
         return new IOException(action + kind + log.dir() + ": " + cause.getMessage(), e);

@@ -1,10 +1,13 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +21,7 @@ public final class LogFailure extends LogDirFailureChannel {
     private static final Logger LOG = LoggerFactory.getLogger(LogFailure.class);
 
     private final Path directory;
-    private final AtomicBoolean failed = new AtomicBoolean();
+    private final AtomicReference<@Nullable IOException> first = new AtomicReference<>();
 
     LogFailure(Path directory) {
         super(1);
@@ -26,7 +29,12 @@ public final class LogFailure extends LogDirFailureChannel {
     }
 
     boolean hasOccurred() {
-        return failed.get();
+        return first.get() != null;
+    }
+
+    /** The first failure, if a full disk has caused it. */
+    Optional<IOException> ofFullDisk() {
+        return Optional.ofNullable(first.get()).filter(cause -> OfflineCause.of(cause) == OfflineCause.DISK_FULL);
     }
 
     @Override
@@ -36,7 +44,7 @@ public final class LogFailure extends LogDirFailureChannel {
 
     @Override
     public void maybeAddOfflineLogDir(String parent, String message, IOException cause) {
-        if (failed.getAndSet(true)) {
+        if (!first.compareAndSet(null, cause)) {
             return;
         }
         if (Files.exists(Path.of(parent))) {
