@@ -17,6 +17,7 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.AbstractIndex;
 import org.apache.kafka.storage.internals.log.FetchDataInfo;
 import org.apache.kafka.storage.internals.log.LazyIndex;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReleasableSegment extends LogSegment {
 
     private static final MethodHandle RECORDS = constructor();
+    private static final int OFFSET_ENTRY_BYTES = 8;
     private static final int TIME_ENTRY_BYTES = 12;
 
     /** A smaller segment is not rolled by time until it is {@link #YOUNG_MS} old. */
@@ -191,7 +193,7 @@ public final class ReleasableSegment extends LogSegment {
             // The last entry of the time index must have the largest timestamp.
             var largest = readMaxTimestampAndOffsetSoFar();
             if (largest.timestamp() > times.lastEntry().timestamp()) {
-                allocateNextEntry(times);
+                allocateNextEntry(times, TIME_ENTRY_BYTES);
             }
             times.maybeAppend(largest.timestamp(), largest.offset(), true);
             times.trimToValidSize();
@@ -209,10 +211,10 @@ public final class ReleasableSegment extends LogSegment {
      * Fails with an exception on a full disk. A write through the mapping would fail with an InternalError instead, and
      * leave the index at a position where it rejects all later entries.
      */
-    private static void allocateNextEntry(TimeIndex index) throws IOException {
+    private static void allocateNextEntry(AbstractIndex index, int entryBytes) throws IOException {
         try (var file = new RandomAccessFile(index.file(), "rw")) {
             file.seek(index.sizeInBytes());
-            file.write(new byte[Long.BYTES + Integer.BYTES]); // A timestamp and a relative offset.
+            file.write(new byte[entryBytes]);
         }
     }
 
@@ -271,7 +273,30 @@ public final class ReleasableSegment extends LogSegment {
     @Override
     public void append(long largestOffset, MemoryRecords records) throws IOException {
         timeIndex();
-        super.append(largestOffset, records);
+        try {
+            super.append(largestOffset, records);
+        } catch (InternalError e) {
+            throw withCause(e);
+        }
+    }
+
+    @Override
+    public void onBecomeInactiveSegment() throws IOException {
+        try {
+            super.onBecomeInactiveSegment();
+        } catch (InternalError e) {
+            throw withCause(e);
+        }
+    }
+
+    /**
+     * Finds out why a write through the mapping of an index has failed, by repeating it through the file. Throws that
+     * error, such as a full disk, so that only this log fails and not the process. Otherwise returns the fault.
+     */
+    private InternalError withCause(InternalError fault) throws IOException {
+        allocateNextEntry(offsetIndex(), OFFSET_ENTRY_BYTES);
+        allocateNextEntry(timeIndex(), TIME_ENTRY_BYTES);
+        return fault;
     }
 
     @Override
