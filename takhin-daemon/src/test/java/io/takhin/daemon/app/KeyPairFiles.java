@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assertions;
 
 /** A private key and a self-signed certificate for 127.0.0.1 in PEM files, created with the JDK's keytool. */
-record KeyPairFiles(Path certificate, Path key) {
+public record KeyPairFiles(Path certificate, Path key) {
 
     private static final String PASSWORD = "only-for-a-test";
 
-    static KeyPairFiles make(Path directory, String name)
+    /** Creates both files in a directory. */
+    public static KeyPairFiles make(Path directory, String name)
             throws IOException, InterruptedException, GeneralSecurityException {
         var store = directory.resolve(name + ".p12");
         var process = new ProcessBuilder(

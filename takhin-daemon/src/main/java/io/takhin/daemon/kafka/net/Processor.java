@@ -164,7 +164,8 @@ final class Processor implements Runnable {
             }
             advanceCompleted();
             if (draining) {
-                selector.muteAll();
+                // Muting fails during a TLS handshake, and the responses of other connections would not be sent.
+                selector.channels().stream().filter(KafkaChannel::ready).forEach(ready -> selector.mute(ready.id()));
             }
             pipeline.retryWaiting();
             selector.poll(draining || pipeline.isWaiting() || memory.isShort() ? RETRY_MS : POLL_MS);

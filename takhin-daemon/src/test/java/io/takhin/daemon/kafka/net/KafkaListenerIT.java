@@ -6,18 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.app.KeyPairFiles;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.ApiRegistry;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.security.AnonymousClients;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -25,11 +32,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
@@ -64,6 +74,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class KafkaListenerIT {
 
@@ -701,6 +712,66 @@ class KafkaListenerIT {
             assertEquals(1, client.receive().getInt());
             assertTrue(client.closedByServer());
         }
+    }
+
+    @Test
+    void answersRequestsInFlightAtShutdownDuringTheTlsHandshakesOfOthers(@TempDir Path directory) throws Exception {
+        // Given
+        var trusting = listenWithTls(KeyPairFiles.make(directory, "node"));
+        int port = listener.port();
+        // Each of the two processors gets one connection that never completes its handshake.
+        try (var _ = new RawClient(port);
+                var _ = new RawClient(port);
+                var client = new RawClient(trusting.getSocketFactory().createSocket("127.0.0.1", port))) {
+            client.send(pipelined(), 1);
+            var reply = next(waiting);
+
+            // When
+            var closing = new FutureTask<>(() -> {
+                listener.close();
+                return true;
+            });
+            Thread.ofPlatform().start(closing);
+            assertThrows(SocketException.class, () -> {
+                while (!closing.isDone()) {
+                    new RawClient(port).close();
+                }
+            });
+            reply.complete(answer());
+
+            // Then
+            assertEquals(1, client.receive().getInt());
+            assertTrue(closing.get(30, TimeUnit.SECONDS));
+        }
+    }
+
+    /** Returns the context of clients that trust the listener. */
+    private SSLContext listenWithTls(KeyPairFiles files) throws Exception {
+        Map<String, Object> tls = Map.of(
+                "ssl.keystore.type", "PEM",
+                "ssl.keystore.certificate.chain", Files.readString(files.certificate()),
+                "ssl.keystore.key", Files.readString(files.key()));
+        var settings = new ListenerSettings(
+                "default",
+                "127.0.0.1",
+                0,
+                ListenerSecurity.of("SSL", tls, List.of(), null),
+                new AnonymousClients(InstantSource.system()));
+        listener.close();
+        listener = KafkaListeners.bind(List.of(settings), limits(4, Duration.ofSeconds(30), 100));
+        listener.start(
+                new ApiRegistry(List.of(new Pending<InitProducerIdRequest>(ApiKeys.INIT_PRODUCER_ID, true, waiting))));
+        var trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        try (var in = Files.newInputStream(files.certificate())) {
+            trusted.setCertificateEntry(
+                    "node", CertificateFactory.getInstance("X.509").generateCertificate(in));
+        }
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        var context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
