@@ -20,7 +20,9 @@ import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.verify.DecompressedSize;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -257,6 +259,9 @@ final class Daemon implements AutoCloseable {
             awaitNewerRelease(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw directory.notOpened(e);
+        } catch (UncheckedIOException e) {
+            throw directory.notOpened(new IOException(
+                    e.getMessage() + ": " + Objects.requireNonNull(e.getCause()).getMessage(), e));
         }
     }
 

@@ -2,8 +2,10 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.file.OwnerOnly;
+import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,6 +30,7 @@ final class DataDirectory implements AutoCloseable {
     /** The locked file. */
     static final String LOCK = "lock";
 
+    private static final long FREE_BYTES_MIN = 4 << 20;
     private static final int PID_BYTES_MAX = 32;
 
     private final Path path;
@@ -63,7 +66,7 @@ final class DataDirectory implements AutoCloseable {
         } catch (FileAlreadyExistsException e) {
             throw unusable(path, e.getFile() + " is not a directory", e);
         } catch (IOException e) {
-            throw unusable(path, String.valueOf(e.getMessage()), e);
+            throw isFull(path, e) ? full(path, e) : unusable(path, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -109,6 +112,27 @@ final class DataDirectory implements AutoCloseable {
         return unusable(path, "permission denied on " + cause.getFile(), cause);
     }
 
+    /** Libraries report a full disk in their own words, so the free space counts too, except for damaged logs. */
+    private static boolean isFull(Path path, IOException failure) {
+        var cause = OfflineCause.of(failure);
+        if (cause == OfflineCause.DAMAGED || failure instanceof AccessDeniedException) {
+            return false;
+        }
+        try {
+            return cause == OfflineCause.DISK_FULL || FreeSpace.of(path).usableBytes() < FREE_BYTES_MIN;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static TakhinException full(Path path, IOException cause) {
+        return TakhinException.of(
+                        ErrorCode.STORAGE,
+                        "the disk of data directory " + path + " is full (" + cause.getMessage() + ")",
+                        cause)
+                .withHint("free some space outside the data directory, or enlarge the disk, then start the node again");
+    }
+
     private static TakhinException unusable(Path path, String why, IOException cause) {
         return TakhinException.of(ErrorCode.STORAGE, "data directory " + path + " can't be used: " + why, cause)
                 .withHint("choose another one with --data-dir, or give this user access to it");
@@ -129,6 +153,9 @@ final class DataDirectory implements AutoCloseable {
 
     /** The error for content that can't be opened. */
     TakhinException notOpened(IOException cause) {
+        if (isFull(path, cause)) {
+            return full(path, cause);
+        }
         return cause instanceof AccessDeniedException denied
                 ? denied(path, denied)
                 : TakhinException.of(

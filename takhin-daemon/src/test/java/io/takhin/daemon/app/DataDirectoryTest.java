@@ -39,6 +39,20 @@ class DataDirectoryTest {
     }
 
     @Test
+    void namesAFullDisk() throws IOException {
+        try (var taken = DataDirectory.take(directory)) {
+            // When
+            var refused = taken.notOpened(new IOException("map", new IOException("No space left on device")));
+
+            // Then
+            assertEquals(ErrorCode.STORAGE, refused.error().code());
+            assertEquals(
+                    "the disk of data directory " + taken.path() + " is full (map)",
+                    refused.error().message());
+        }
+    }
+
+    @Test
     void refusesWhatIsNoDirectory() throws IOException {
         // Given
         var file = Files.createFile(directory.resolve("file"));
