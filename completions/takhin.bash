@@ -105,7 +105,7 @@ _takhin_options() {
     'backup create') REPLY='--key-file --resume --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'backup list') REPLY='--points --topics --partitions --to --cluster --timeline --key-file --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'backup verify') REPLY='--restore --to --cluster --timeline --key-file --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'backup restore-topic') REPLY='--as --to --cluster --timeline --key-file --allow-incomplete --new-offsets --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'backup restore-topic') REPLY='--as --to --cluster --timeline --key-file --allow-incomplete --new-offsets --force --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'mirror check') REPLY='--from --client-config --topics --groups --rate --acls --quotas --deletions --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'mirror create') REPLY='--from --client-config --topics --groups --rate --acls --quotas --deletions --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'mirror list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;

@@ -1377,6 +1377,7 @@ _takhin_options() {
         '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--allow-incomplete:leave out missing and damaged records, and use a copy that was not finished'
         '--new-offsets:write only the committed records, from offset 0 on, like a producer'
+        '--force:restore even if consumer groups of the topic have members'
         '--dry-run:verify the topic in the backup without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1567,7 +1568,7 @@ _takhin_options() {
       ;;
     ('mirror delete')
       reply=(
-        '--delete-topics:also delete its topics here that are not promoted'
+        '--delete-topics:also delete its topics here that are not promoted, and the offsets of consumer groups in them'
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

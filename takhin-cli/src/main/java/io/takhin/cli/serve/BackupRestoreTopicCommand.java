@@ -75,6 +75,8 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             Option.value("--as", "NAME", "the name of the new topic (default: the same)", Values::topic);
     private static final Option<Boolean> NEW_OFFSETS =
             Option.flag("--new-offsets", "write only the committed records, from offset 0 on, like a producer");
+    private static final Option<Boolean> FORCE =
+            Option.flag("--force", "restore even if consumer groups of the topic have members");
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "verify the topic in the backup without changing anything");
 
@@ -108,7 +110,9 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                         + " its records with their keys, headers and timestamps, in order. Without --to, that is"
                         + " the last restore point that has a topic of this name. Records keep their offsets, and"
                         + " transactions that were open are ended as in a restore of the cluster. Without --as,"
-                        + " consumer groups without members get their offsets in the topic back; share groups do not.")
+                        + " consumer groups get their offsets in the topic back; share groups do not. Stop their"
+                        + " consumers first: the command is refused while they have members, which would repeat"
+                        + " or skip records.")
                 .details("That needs the permission to alter the cluster. With --new-offsets, creating and writing the"
                         + " topic is enough. A standalone node always assigns new offsets.")
                 .details("The new topic has no retention limits, which could delete the records at once. Set them when"
@@ -124,8 +128,9 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                         BackupSource.KEY_FILE,
                         BackupSource.ALLOW_INCOMPLETE,
                         NEW_OFFSETS,
+                        FORCE,
                         DRY_RUN)
-                .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.NO_LEADER, ExitCode.BAD_DATA)
+                .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.BAD_DATA)
                 .example("takhin backup restore-topic s3://backups/takhin orders", "undo the deletion of a topic")
                 .example(
                         "takhin backup restore-topic s3://backups/takhin orders --as orders-restored --to"
@@ -175,6 +180,12 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             try (var input = source.input(chosen, point, topics, Optional.of(saved))) {
                 read.verify(invocation, input, batches -> exact.ifPresent(restore -> restore.survey(batches)));
                 missing = source.leftOut(input);
+            }
+            if (exact.isPresent()) {
+                exact.get().readPositions(chosen.reader(), !missing.isEmpty());
+                if (!invocation.get(FORCE)) {
+                    exact.get().requireStoppedGroups();
+                }
             }
             warnOfOpenTransactions(source, read.committed.abortedByRestore());
             long records = 0;

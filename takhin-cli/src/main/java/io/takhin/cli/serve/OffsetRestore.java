@@ -6,6 +6,8 @@ import io.takhin.cli.progress.ProgressBar;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.ProduceStream;
+import io.takhin.common.admin.group.ConsumerGroupList;
+import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.admin.topic.TopicDefinition;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -34,6 +37,7 @@ import java.util.stream.Collectors;
 final class OffsetRestore implements ProduceStream.Listener {
 
     private static final int POSITIONS_PER_REQUEST = 100;
+    private static final Set<String> WITHOUT_MEMBERS = Set.of("Empty", "Dead");
 
     private final Invocation invocation;
     private final AdminClient client;
@@ -86,14 +90,40 @@ final class OffsetRestore implements ProduceStream.Listener {
                 .topicId();
     }
 
-    /** Restores everything, and returns the number of records. */
-    long run(BackupReader reader, Map<String, String> configs, boolean skipsDamage, long bytesTotal)
-            throws IOException {
+    /** Reads the positions of the consumer groups, after {@link #survey} and before {@link #run}. */
+    void readPositions(BackupReader reader, boolean skipsDamage) throws IOException {
         try (var input = new BackupInput(reader, point, groupTopic(), skipsDamage)) {
             for (var read = input.next(); read.isPresent(); read = input.next()) {
                 positions.add(read.get());
             }
         }
+    }
+
+    /**
+     * Refuses if a consumer group with a saved position has members. They would start to read as soon as the topic
+     * exists, from where their {@code auto.offset.reset} says, so a warning at the end would come too late.
+     */
+    void requireStoppedGroups() {
+        var saved = positions.groups().keySet();
+        if (saved.isEmpty()) {
+            return;
+        }
+        var running = client.call(AdminMethods.GROUP_LIST, new ConsumerGroupList.Request(), timeout).groups().stream()
+                .filter(group -> saved.contains(group.name()) && !WITHOUT_MEMBERS.contains(group.state()))
+                .map(ConsumerGroupSummary::name)
+                .toList();
+        if (!running.isEmpty()) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "consumer groups with members can't get their offsets back, and would repeat or skip"
+                                    + " records of topic " + name + ": " + String.join(", ", running))
+                    .withHint("stop their consumers until the restore has finished, or add --force");
+        }
+    }
+
+    /** Restores everything, and returns the number of records. */
+    long run(BackupReader reader, Map<String, String> configs, boolean skipsDamage, long bytesTotal)
+            throws IOException {
         var id = begin(configs, false);
         try {
             long records = write(id, reader, skipsDamage, bytesTotal);

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +105,53 @@ class RestoreTopicIT {
         // Then
         assertEquals(List.of("0@0=a", "0@1=b", "0@2=c"), committed("orders"));
         assertFalse(run("topic describe orders").contains("unfinished"));
+    }
+
+    @Test
+    void isRefusedWhileAConsumerGroupOfTheTopicHasMembers() throws Exception {
+        // Given a consumer group that has read a deleted topic, and still runs
+        daemons.startVoters(directory, 1);
+        var backup = directory.resolve("backup");
+        var restore = "backup restore-topic " + backup + " orders";
+        run("topic create orders --partitions 1");
+        run("produce orders");
+        var configs = Map.<String, Object>of(
+                "bootstrap.servers",
+                daemons.kafka(1),
+                "group.id",
+                "billing",
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                false,
+                "allow.auto.create.topics",
+                false);
+        try (var consumer = new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("orders"));
+            assertFalse(consumer.poll(Duration.ofMinutes(2)).isEmpty());
+            consumer.commitSync(Map.of(FIRST, new OffsetAndMetadata(2)));
+            run("backup create " + backup);
+            run("topic delete orders --yes");
+
+            for (var options : List.of(" --dry-run", "")) {
+                // When
+                var cli = daemons.cli(1);
+                var code = cli.run((restore + options).split(" ", -1));
+
+                // Then
+                assertEquals(ExitCode.REFUSED, code, cli::err);
+                assertTrue(cli.err().contains("records of topic orders: billing"), cli.err());
+            }
+            assertFalse(run("topic list").contains("orders"));
+            run(restore + " --as copy");
+            run(restore + " --force --dry-run");
+        }
+
+        // When it has stopped
+        run(restore);
+
+        // Then
+        assertTrue(run("group lag billing").matches("(?s).*orders +0 +2 +3 +1.*"));
     }
 
     @Test
