@@ -34,6 +34,9 @@ final class ClientConfig {
     private static final Pattern JAAS_OPTION =
             Pattern.compile("(\\w+)\\s*=\\s*(?:\"((?:\\\\.|[^\"\\\\])*+)\"|'([^']*)'|([^\\s;]+))");
 
+    /** The prefix of the JAAS options that are SASL extensions (KIP-342). */
+    private static final String EXTENSION = "extension_";
+
     /** Settings that change nothing for a mirror. */
     private static final Set<String> IGNORED = Set.of("ssl.protocol", "ssl.enabled.protocols");
 
@@ -177,15 +180,22 @@ final class ClientConfig {
             throw new IllegalArgumentException(
                     "sasl.login.callback.handler.class is not supported by mirrors, except Kafka's own");
         }
+        var extensions = new HashMap<String, String>();
+        for (var option : List.copyOf(options.keySet())) {
+            if (option.startsWith(EXTENSION)) {
+                extensions.put(option.substring(EXTENSION.length()), take(options, option));
+            }
+        }
         var url = get("sasl.oauthbearer.token.endpoint.url", "");
         return url.isEmpty()
-                ? new MirrorSource.Sasl("OAUTHBEARER", "", take(options, "token"), "", "")
+                ? new MirrorSource.Sasl("OAUTHBEARER", "", take(options, "token"), "", "", extensions)
                 : new MirrorSource.Sasl(
                         "OAUTHBEARER",
                         get("sasl.oauthbearer.client.credentials.client.id", take(options, "clientId")),
                         get("sasl.oauthbearer.client.credentials.client.secret", take(options, "clientSecret")),
                         url,
-                        get("sasl.oauthbearer.scope", take(options, "scope")));
+                        get("sasl.oauthbearer.scope", take(options, "scope")),
+                        extensions);
     }
 
     private static String take(Map<String, String> options, String name) {

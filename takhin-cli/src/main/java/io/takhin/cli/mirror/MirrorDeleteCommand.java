@@ -16,8 +16,9 @@ import java.io.IOException;
 /** {@code mirror delete}. */
 public record MirrorDeleteCommand(Clients clients) implements Command {
 
-    private static final Option<Boolean> DELETE_TOPICS =
-            Option.flag("--delete-topics", "also delete its topics here that are not promoted");
+    private static final Option<Boolean> DELETE_TOPICS = Option.flag(
+            "--delete-topics",
+            "also delete its topics here that are not promoted, and the offsets of consumer groups in them");
 
     @Override
     public Description description() {
@@ -39,7 +40,7 @@ public record MirrorDeleteCommand(Clients clients) implements Command {
             invocation.confirm("Delete mirror " + name + " and "
                     + Text.count(
                             MirrorOptions.status(clients, invocation).topics().size(), "topic")
-                    + "? This can't be undone.");
+                    + ", with the offsets of consumer groups? This can't be undone.");
         }
         invocation.print(
                 MirrorOptions.CHANGED,

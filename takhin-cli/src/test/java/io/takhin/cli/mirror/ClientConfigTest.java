@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +41,7 @@ class ClientConfigTest {
             security.protocol=sasl_ssl
             sasl.mechanism=OAUTHBEARER
             sasl.oauthbearer.token.endpoint.url=https://id.example/token
-            sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId=m clientSecret="S3CRET" scope="kafka";
+            sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId=m clientSecret="S3CRET" scope="kafka" extension_logicalCluster='lkc-1';
             """);
 
         // Then
@@ -51,7 +52,14 @@ class ClientConfigTest {
                         new MirrorSource.Sasl("SCRAM-SHA-512", "a b", "S3CRET; x=y", "", "")),
                 scram);
         assertEquals(
-                new MirrorSource.Sasl("OAUTHBEARER", "m", "S3CRET", "https://id.example/token", "kafka"), oauth.sasl());
+                new MirrorSource.Sasl(
+                        "OAUTHBEARER",
+                        "m",
+                        "S3CRET",
+                        "https://id.example/token",
+                        "kafka",
+                        Map.of("logicalCluster", "lkc-1")),
+                oauth.sasl());
         assertEquals(new MirrorSource.Tls("", "", "", false), oauth.tls());
         assertFalse((scram + " " + oauth).contains("S3CRET"));
     }

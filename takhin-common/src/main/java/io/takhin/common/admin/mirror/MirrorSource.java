@@ -1,7 +1,10 @@
 package io.takhin.common.admin.mirror;
 
 import io.takhin.common.json.Doc;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** How nodes connect to the source of a mirror. It has secrets, so no reply contains it. */
@@ -57,7 +60,22 @@ public record MirrorSource(
             @Doc("The OAuth token endpoint; empty if the secret is the token.")
             String tokenUrl,
 
-            @Doc("The OAuth scope; empty for none.") String scope) {
+            @Doc("The OAuth scope; empty for none.") String scope,
+
+            @Doc("The SASL extensions of an OAUTHBEARER login, by name; absent for none.") @Nullable
+            Map<String, String> extensions) {
+
+        /** Copies the map. */
+        public Sasl {
+            extensions = extensions == null || extensions.isEmpty()
+                    ? null
+                    : Collections.unmodifiableMap(new TreeMap<>(extensions));
+        }
+
+        /** A login without extensions. */
+        public Sasl(String mechanism, String user, String secret, String tokenUrl, String scope) {
+            this(mechanism, user, secret, tokenUrl, scope, null);
+        }
 
         /** Omits the secret. */
         @Override

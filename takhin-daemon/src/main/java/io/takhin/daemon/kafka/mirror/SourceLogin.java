@@ -61,6 +61,20 @@ final class SourceLogin {
         if (sasl != null && !sasl.tokenUrl().isEmpty() && !sasl.tokenUrl().matches("https?://[^@\\s]+")) {
             throw new IllegalArgumentException("the token endpoint must be an http or https URL without a password");
         }
+        if (sasl != null && sasl.extensions() != null) {
+            if (!sasl.mechanism().equals("OAUTHBEARER")) {
+                throw new IllegalArgumentException("SASL extensions need the mechanism OAUTHBEARER");
+            }
+            sasl.extensions().forEach(SourceLogin::checkExtension);
+        }
+    }
+
+    /** The syntax is that of RFC 7628, section 3.1. */
+    private static void checkExtension(String name, String value) {
+        if (!name.matches("[A-Za-z]+") || name.equals("auth") || !value.matches("[ -~]+")) {
+            throw new IllegalArgumentException("invalid SASL extension: expected a name of letters other than auth,"
+                    + " and a value of printable ASCII characters");
+        }
     }
 
     private static SSLContext context(MirrorSource.Tls tls) {
@@ -94,12 +108,21 @@ final class SourceLogin {
             // RFC 7628
             case "OAUTHBEARER" -> {
                 var token = sasl.tokenUrl().isEmpty() ? sasl.secret() : tokens.get(sasl, deadlineNanos);
-                if (send(connection, utf8("n,,\1auth=Bearer " + token + "\1\1"), deadlineNanos).length > 0) {
+                if (send(connection, bearerMessage(token, sasl), deadlineNanos).length > 0) {
                     throw new IOException("the login was refused: the token is invalid");
                 }
             }
             default -> scram(connection, sasl, deadlineNanos);
         }
+    }
+
+    /** The first message of an OAUTHBEARER login. */
+    static byte[] bearerMessage(String token, MirrorSource.Sasl sasl) {
+        var message = new StringBuilder("n,,\1auth=Bearer " + token + "\1");
+        if (sasl.extensions() != null) {
+            sasl.extensions().forEach((name, value) -> message.append(name + "=" + value + "\1"));
+        }
+        return utf8(message + "\1");
     }
 
     private static void scram(SourceConnection connection, MirrorSource.Sasl sasl, long deadlineNanos)
