@@ -123,6 +123,14 @@ class CoordinatorsIT {
         return values;
     }
 
+    private void createOffsetsTopicWithKafkasLimit() throws Exception {
+        var topic = new NewTopic("__consumer_offsets", 3, (short) 1)
+                .configs(Map.of("cleanup.policy", "compact", "max.message.bytes", "1048588"));
+        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            admin.createTopics(List.of(topic)).all().get();
+        }
+    }
+
     private void produce(String topic, String... values) throws Exception {
         try (var producer = producer(Map.of())) {
             for (var value : values) {
@@ -154,6 +162,28 @@ class CoordinatorsIT {
             assertEquals("note", committed.get(partition).metadata());
             consumer.subscribe(List.of("t"));
             assertEquals(List.of("c"), read(consumer, 1));
+        }
+    }
+
+    @Test
+    void commitsAndDeletesTheOffsetsOfAGroupThatNeedMoreThanAMegabyte() throws Exception {
+        // Given a long name, so that few partitions are enough
+        var group = "g".repeat(30_000);
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        for (int partition = 0; partition < 50; partition++) {
+            offsets.put(new TopicPartition("t", partition), new OffsetAndMetadata(0));
+        }
+        try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+            admin.createTopics(List.of(new NewTopic("t", offsets.size(), (short) 1)))
+                    .all()
+                    .get();
+
+            // When
+            admin.alterConsumerGroupOffsets(group, offsets).all().get();
+            admin.deleteConsumerGroups(List.of(group)).all().get();
+
+            // Then
+            assertEquals(List.of(), List.copyOf(admin.listGroups().all().get()));
         }
     }
 
@@ -355,6 +385,7 @@ class CoordinatorsIT {
     @Test
     void rejectsATooLargeCommitWithoutReloadingTheGroup() throws Exception {
         // Given 300 offsets with 4 kB of metadata each, and a limit of 1 MiB for a record batch
+        createOffsetsTopicWithKafkasLimit();
         try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
             admin.createTopics(List.of(new NewTopic("wide", 300, (short) 1)))
                     .all()
@@ -400,6 +431,7 @@ class CoordinatorsIT {
     @Test
     void rejectsATooLargeAssignmentAndServesTheGroupAndItsNeighbours() throws Exception {
         // Given two groups with the same hash, so that one partition has both
+        createOffsetsTopicWithKafkasLimit();
         produce("t", "a");
         var partition = new TopicPartition("t", 0);
         try (var neighbour = consumer("BB", "classic")) {

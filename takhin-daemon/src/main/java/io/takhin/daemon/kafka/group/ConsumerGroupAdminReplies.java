@@ -207,8 +207,16 @@ final class ConsumerGroupAdminReplies {
             default ->
                 Outcome.reject(
                         Reason.INVALID_REQUEST,
-                        "rejected by the coordinator: " + (why == null || why.isEmpty() ? error.message() : why));
+                        "rejected by the coordinator: " + (why == null || why.isEmpty() ? explain(error) : why));
         };
+    }
+
+    /** Kafka's coordinator reports a batch that is too large as an unknown error. */
+    private static String explain(Errors error) {
+        return error == Errors.UNKNOWN_SERVER_ERROR
+                ? "its log has the reason; a group with very many offsets needs a larger max.message.bytes of"
+                        + " __consumer_offsets"
+                : error.message();
     }
 
     private static Member member(ConsumerGroupDescribeResponseData.Member member) {

@@ -80,6 +80,8 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
                         TopicConfig.CLEANUP_POLICY_COMPACT,
                         TopicConfig.COMPRESSION_TYPE_CONFIG,
                         "producer",
+                        TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                        Integer.toString(CoordinatorConfigs.BATCH_BYTES),
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(CoordinatorConfigs.SEGMENT_BYTES)));
         var loads = new PartitionLoads();

@@ -14,6 +14,16 @@ final class CoordinatorConfigs {
     /** Segment size of {@code __consumer_offsets}. */
     static final int SEGMENT_BYTES = 100 << 20;
 
+    /**
+     * The {@code max.message.bytes} with which {@code __consumer_offsets} is created. A commit and the deletion of a
+     * consumer group are one batch each, and Kafka's 1 MB holds only about 5,000 offsets if the names are long.
+     */
+    @Limit(
+            of = "A commit of a consumer group, the deletion of its offsets, or the metadata and assignments of all"
+                    + " members of a classic one; it is max.message.bytes of __consumer_offsets",
+            value = "the request fails with UNKNOWN_SERVER_ERROR, as in Kafka, and the node logs the reason")
+    static final int BATCH_BYTES = 8 << 20;
+
     /** Timeout for writing a change of a consumer group. */
     static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 

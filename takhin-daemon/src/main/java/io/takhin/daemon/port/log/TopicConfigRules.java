@@ -1,6 +1,5 @@
 package io.takhin.daemon.port.log;
 
-import io.takhin.common.config.Limit;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -15,10 +14,6 @@ public interface TopicConfigRules {
      * The size that a batch of a coordinator may have even if {@code max.message.bytes} is lower, in bytes: Kafka's
      * default. A limit that is meant for producers must not stop consumer groups and transactions.
      */
-    @Limit(
-            of = "Metadata and assignments of all members of a classic consumer group, unless max.message.bytes of"
-                    + " __consumer_offsets is larger",
-            value = "SyncGroup fails with UNKNOWN_SERVER_ERROR, as in Kafka, and the node logs the reason")
     int COORDINATOR_BATCH_BYTES_MIN = 1_048_588;
 
     /** Why a topic's configs are invalid as a whole; empty if they are valid. */
