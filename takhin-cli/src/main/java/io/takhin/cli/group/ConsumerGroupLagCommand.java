@@ -49,6 +49,7 @@ public record ConsumerGroupLagCommand(Clients clients) implements Command {
         return Description.of("group lag", "show the lag of a consumer group")
                 .details("Lag is the number of offsets between the committed offset and the end. A partition without a"
                         + " committed offset counts with all its records. -o name prints only the total.")
+                .details("Without -t, only topics that you may describe count. If the group has none, --max exits 3.")
                 .details("For a share group, COMMITTED is its start offset, and records after it that were accepted or"
                         + " given up do not count.")
                 .arguments(ConsumerGroupOptions.GROUP)
@@ -75,6 +76,15 @@ public record ConsumerGroupLagCommand(Clients clients) implements Command {
                     + "; consumers will reset it or skip records. Set it with takhin group seek");
         }
         var max = invocation.get(MAX);
+        if (reply.partitions().isEmpty()) {
+            // The reply omits topics without permission and deleted ones, so a total of 0 proves nothing.
+            var unknown = "the lag is unknown: " + named(reply.name(), reply.share())
+                    + " has no partitions in topics that you may describe";
+            if (max.isPresent()) {
+                throw TakhinException.of(ErrorCode.NOT_FOUND, unknown).withHint("name its topics with --topic");
+            }
+            invocation.warn(unknown);
+        }
         if (max.isPresent() && reply.total() > max.get()) {
             throw TakhinException.of(
                     ErrorCode.CONDITION_FALSE,

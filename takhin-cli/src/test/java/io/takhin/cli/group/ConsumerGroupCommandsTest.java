@@ -82,6 +82,20 @@ class ConsumerGroupCommandsTest {
     }
 
     @Test
+    void passesNoCheckOfTheLagWithoutAnyPartition() {
+        // Given a user who may describe the consumer group, but none of its topics
+        var reply = new ConsumerGroupLag.Reply("billing", "Stable", 0, List.of());
+        var cli = new CliRun(new FakeAdminClient().answer(AdminMethods.GROUP_LAG, reply));
+
+        // When
+        var code = cli.run("group", "lag", "billing", "--max", "1000");
+
+        // Then
+        assertEquals(ExitCode.NOT_FOUND, code);
+        assertTrue(cli.err().contains("no partitions in topics that you may describe"), cli.err());
+    }
+
+    @Test
     void warnsOfACommittedOffsetBeyondTheEnd() {
         // Given
         var reply = new ConsumerGroupLag.Reply(
