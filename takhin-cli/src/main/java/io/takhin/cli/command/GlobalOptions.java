@@ -112,9 +112,13 @@ public final class GlobalOptions {
                 .filter(choice -> choice.origin().startsWith("--"))
                 .forEach(choice -> inherited.put(variable(choice.option()), choice.value()));
         var settings = globals.target().settings();
+        if (settings.contextFlag() != null || settings.bootstrapFlag() != null) {
+            // Either flag overrides both variables.
+            inherited.remove(variable(CONTEXT));
+            inherited.remove(variable(BOOTSTRAP));
+        }
         if (settings.contextFlag() != null) {
             inherited.put(variable(CONTEXT), settings.contextFlag());
-            inherited.remove(variable(BOOTSTRAP)); // a context flag overrides the variable for addresses
         }
         if (settings.bootstrapFlag() != null) {
             inherited.put(variable(BOOTSTRAP), settings.bootstrapFlag());

@@ -80,22 +80,26 @@ public final class ContextAddCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var file = ContextOptions.file(invocation);
-        var before = file.read();
         var context = new Context(
                 invocation.get(NAME),
                 String.join(",", invocation.get(BOOTSTRAP)),
                 invocation.get(PROTECTED),
                 login(invocation));
-        var change = change(before, context, invocation.get(REPLACE));
-        var after = before.with(context);
+        var update = ContextOptions.file(invocation).update(contexts -> {
+            if (!invocation.get(REPLACE)) {
+                refuseConflict(contexts, context);
+            }
+            var added = contexts.with(context);
+            return invocation.get(USE) ? added.using(context.name()) : added;
+        });
+        var change = update.before()
+                .find(context.name())
+                .map(known -> known.equals(context) ? Change.UNCHANGED : Change.CHANGED)
+                .orElse(Change.CREATED);
+        invocation.print(ContextChange.VIEW, new ContextChange(change, ContextInfo.of(context, update.after())));
         if (invocation.get(USE)) {
-            after = after.using(context.name());
+            ContextOptions.warnIfOverridden(invocation, context.name());
         }
-        if (!after.equals(before)) {
-            file.write(after);
-        }
-        invocation.print(ContextChange.VIEW, new ContextChange(change, ContextInfo.of(context, after)));
     }
 
     private static ContextLogin login(Invocation invocation) {
@@ -109,15 +113,9 @@ public final class ContextAddCommand implements Command {
         }
     }
 
-    private static Change change(Contexts before, Context context, boolean replace) {
+    private static void refuseConflict(Contexts before, Context context) {
         var known = before.find(context.name());
-        if (known.isEmpty()) {
-            return Change.CREATED;
-        }
-        if (known.get().equals(context)) {
-            return Change.UNCHANGED;
-        }
-        if (!replace) {
+        if (known.isPresent() && !known.get().equals(context)) {
             throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             "context " + context.name() + " exists and differs: "
@@ -125,6 +123,5 @@ public final class ContextAddCommand implements Command {
                                     + (known.get().login().equals(context.login()) ? "" : ", another login"))
                     .withHint("to replace it, add --replace");
         }
-        return Change.CHANGED;
     }
 }

@@ -21,6 +21,23 @@ final class ContextOptions {
         return ContextFile.of(invocation.globals().target().directories());
     }
 
+    /** Warns if later commands will not use the context that has just become current. */
+    static void warnIfOverridden(Invocation invocation, String current) {
+        var settings = invocation.globals().target().settings();
+        var bootstrap = settings.bootstrapVariable();
+        var context = settings.contextVariable();
+        if (bootstrap != null) {
+            invocation.warn(overridden(bootstrap, "TAKHIN_BOOTSTRAP", "--bootstrap"));
+        } else if (context != null && !context.equals(current)) {
+            invocation.warn(overridden(context, "TAKHIN_CONTEXT", "--context"));
+        }
+    }
+
+    private static String overridden(String value, String variable, String flag) {
+        return "commands still use " + value + ", because " + variable + ", or " + flag
+                + " of repl or batch, overrides the current context";
+    }
+
     /** Returns the context of this name or fails with NOT_FOUND. */
     static Context find(Contexts contexts, String name) {
         return contexts.find(name)

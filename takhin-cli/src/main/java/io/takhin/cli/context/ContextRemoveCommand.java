@@ -32,8 +32,7 @@ public final class ContextRemoveCommand implements Command {
             invocation.confirm(
                     "Remove context " + context.name() + ", which is " + (inUse ? "current" : "protected") + "?");
         }
-        var after = before.without(context.name());
-        file.write(after);
+        var after = file.update(contexts -> contexts.without(context.name())).after();
         invocation.print(ContextChange.VIEW, new ContextChange(Change.DELETED, ContextInfo.of(context, after)));
     }
 }

@@ -24,14 +24,13 @@ public final class ContextUseCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var file = ContextOptions.file(invocation);
-        var before = file.read();
-        var context = ContextOptions.find(before, invocation.get(ContextOptions.NAME));
-        var after = before.using(context.name());
-        if (!after.equals(before)) {
-            file.write(after);
-        }
-        var change = after.equals(before) ? Change.UNCHANGED : Change.CHANGED;
-        invocation.print(ContextChange.VIEW, new ContextChange(change, ContextInfo.of(context, after)));
+        var name = invocation.get(ContextOptions.NAME);
+        var update = ContextOptions.file(invocation)
+                .update(contexts ->
+                        contexts.using(ContextOptions.find(contexts, name).name()));
+        var change = update.changes() ? Change.CHANGED : Change.UNCHANGED;
+        var info = ContextInfo.of(ContextOptions.find(update.after(), name), update.after());
+        invocation.print(ContextChange.VIEW, new ContextChange(change, info));
+        ContextOptions.warnIfOverridden(invocation, name);
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -160,6 +161,41 @@ public record ContextFile(Path path) {
         return TakhinException.of(ErrorCode.USAGE, message)
                 .withHint(
                         "correct the file, remove it and add the contexts again, or name the cluster with --bootstrap");
+    }
+
+    /** The contexts before and after {@link #update}. */
+    public record Update(Contexts before, Contexts after) {
+
+        public boolean changes() {
+            return !after.equals(before);
+        }
+    }
+
+    /**
+     * Changes the contexts under a lock, so that the changes of concurrent processes are all kept. Needs no permission
+     * to write if nothing changes. Only one thread of a process may call it at a time.
+     *
+     * @param change may be called twice
+     * @throws TakhinException like {@link #read} and {@link #write}
+     */
+    public Update update(UnaryOperator<Contexts> change) {
+        var planned = plan(change);
+        if (!planned.changes()) {
+            return planned;
+        }
+        var lockFile = path.resolveSibling(path.getFileName() + ".lock");
+        try (var _ = PrivateFiles.lock(lockFile)) {
+            var update = plan(change);
+            write(update.after());
+            return update;
+        } catch (IOException e) {
+            throw TakhinException.of(ErrorCode.STORAGE, "can't write " + lockFile + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    private Update plan(UnaryOperator<Contexts> change) {
+        var before = read();
+        return new Update(before, change.apply(before));
     }
 
     /**

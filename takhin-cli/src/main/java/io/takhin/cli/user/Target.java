@@ -67,7 +67,7 @@ public final class Target {
 
     /**
      * Flags override variables, which override the current context. The addresses of a context named by a flag override
-     * variables.
+     * variables. If both flags or both variables are given, the context's protection and login apply at the addresses.
      *
      * @throws TakhinException with USAGE if the context does not exist or the contexts can't be read
      */
@@ -104,7 +104,9 @@ public final class Target {
             return of(named(contexts(), settings.contextFlag()), "--context");
         }
         if (settings.bootstrapVariable() != null) {
-            return new Resolved(settings.bootstrapVariable(), "TAKHIN_BOOTSTRAP", null, "");
+            var named = settings.contextVariable() == null ? null : named(contexts(), settings.contextVariable());
+            return new Resolved(
+                    settings.bootstrapVariable(), "TAKHIN_BOOTSTRAP", named, named == null ? "" : "TAKHIN_CONTEXT");
         }
         if (settings.contextVariable() != null) {
             return of(named(contexts(), settings.contextVariable()), "TAKHIN_CONTEXT");

@@ -1,16 +1,21 @@
 package io.takhin.cli.context;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
+import io.takhin.cli.fake.ConsumerGroupReplies;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.Golden;
 import io.takhin.cli.user.Context;
 import io.takhin.cli.user.ContextFile;
 import io.takhin.cli.user.Contexts;
 import io.takhin.cli.user.UserDirectories;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +127,81 @@ class ContextCommandsTest {
         assertEquals(ExitCode.NOT_FOUND, code);
         assertEquals(
                 "takhin: there is no current context; see: takhin context list, takhin context use NAME\n", cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TAKHIN_CONTEXT, prod, context use dev",
+        "TAKHIN_BOOTSTRAP, db1:7070, context use dev",
+        "TAKHIN_CONTEXT, prod, context add test --bootstrap test:7070 --use"
+    })
+    void warnsIfAVariableOverridesTheNewCurrentContext(String variable, String value, String line) {
+        // Given
+        var cli = cli().env(variable, value);
+
+        // When
+        var code = cli.run(line.split(" "));
+
+        // Then
+        assertEquals(ExitCode.OK, code);
+        assertTrue(cli.err().startsWith("warning: commands still use " + value + ", because " + variable), cli.err());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"batch -", "repl"})
+    void staysProtectedInASessionAtOneAddressOfTheContext(String session) {
+        // Given
+        var cli = cli().in("topic delete orders --yes\n");
+
+        // When
+        var code = cli.run((session + " --context prod --bootstrap db2:7070").split(" "));
+
+        // Then
+        assertEquals(ExitCode.REFUSED, code, cli.err());
+        assertTrue(cli.err().startsWith("takhin: context prod is protected"), cli.err());
+    }
+
+    @Test
+    void appliesNoContextOfAVariableToTheAddressOfASession() {
+        // Given
+        var cli = new CliRun(ConsumerGroupReplies.groups())
+                .env("HOME", home.toString())
+                .env("TAKHIN_CONTEXT", "prod")
+                .in("group seek billing --to 12\n");
+
+        // When
+        var code = cli.run("batch", "-", "--bootstrap", "other:7070");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+    }
+
+    @Test
+    void keepsAContextThatIsAddedWhileARemovalWaitsForItsConfirmation() {
+        // Given
+        var answer = new ByteArrayInputStream("y\n".getBytes(StandardCharsets.UTF_8));
+        var cli = cli().onTerminal().in(new InputStream() {
+            @Override
+            public int read() {
+                file.write(file.read().with(new Context("test", "test:7070", false)));
+                return answer.read();
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) {
+                file.write(file.read().with(new Context("test", "test:7070", false)));
+                return answer.read(bytes, offset, length);
+            }
+        });
+
+        // When
+        var code = cli.run("context", "remove", "prod");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+        assertEquals(
+                List.of("dev", "test"),
+                file.read().all().stream().map(Context::name).toList());
     }
 
     private CliRun cli() {
