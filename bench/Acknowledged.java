@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -18,7 +19,7 @@ final class Acknowledged {
 
     public static void main(String[] words) throws Exception {
         int count = Integer.parseInt(words[2]);
-        var message = new ProducerRecord<byte[], byte[]>(words[1], 0, null, new byte[Integer.parseInt(words[3])]);
+        var value = new byte[Integer.parseInt(words[3])];
         var settings =
                 new HashMap<String, Object>(Map.of("bootstrap.servers", words[0], "acks", "all", "linger.ms", 0));
         boolean hasRate = words.length > 4 && !words[4].contains("=");
@@ -27,6 +28,9 @@ final class Acknowledged {
             settings.put(word.substring(0, equals), word.substring(equals + 1));
         });
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            int partitions = producer.partitionsFor(words[1]).size();
+            IntFunction<ProducerRecord<byte[], byte[]>> message =
+                    n -> new ProducerRecord<>(words[1], n % partitions, null, value);
             long[] micros;
             if (hasRate) {
                 int rate = Integer.parseInt(words[4]);
@@ -42,19 +46,19 @@ final class Acknowledged {
     }
 
     private static long[] oneByOne(
-            KafkaProducer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> message, int count)
+            KafkaProducer<byte[], byte[]> producer, IntFunction<ProducerRecord<byte[], byte[]>> message, int count)
             throws Exception {
         var micros = new long[count];
         for (int i = 0; i < count; i++) {
             long start = System.nanoTime();
-            producer.send(message).get();
+            producer.send(message.apply(i)).get();
             micros[i] = (System.nanoTime() - start) / 1000;
         }
         return micros;
     }
 
     private static long[] steadily(
-            KafkaProducer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> message, int count, int rate) {
+            KafkaProducer<byte[], byte[]> producer, IntFunction<ProducerRecord<byte[], byte[]>> message, int count, int rate) {
         var micros = new long[count];
         var failed = new AtomicReference<Exception>();
         long start = System.nanoTime();
@@ -64,7 +68,7 @@ final class Acknowledged {
             while (System.nanoTime() < due) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            producer.send(message, (_, failure) -> {
+            producer.send(message.apply(n), (_, failure) -> {
                 // Measured from the scheduled time, so that a stall counts for all delayed records.
                 micros[n] = (System.nanoTime() - due) / 1000;
                 if (failure != null) {

@@ -1,4 +1,5 @@
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -9,22 +10,25 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The client of partitions.sh: {@code ManyPartitions BOOTSTRAP create|fill|first PARTITIONS}, in topics of at most 100
+ * The client of partitions.sh: {@code ManyPartitions BOOTSTRAP create|fill|first|gap PARTITIONS [PID...]}, in topics of at most 100
  * partitions. {@code fill} writes one record to each partition. {@code first} writes to up to 1,000 partitions, one after
- * the other, and prints the 50th and 99th percentile of the time that this takes, in ms.
+ * the other, and prints the 50th and 99th percentile of the time that this takes, in ms. {@code gap} kills the leader of a partition,
+ * given the processes of nodes 1 to 3, and prints the seconds until the next record is acknowledged.
  */
 public final class ManyPartitions {
 
     private static final int TOPICS_AT_ONCE = 20;
 
     public static void main(String[] args) throws Exception {
-        Map<String, Object> config = Map.of("bootstrap.servers", args[0], "request.timeout.ms", 100_000, "linger.ms", args[1].equals("fill") ? 50 : 0);
+        Map<String, Object> config = Map.of("bootstrap.servers", args[0], "request.timeout.ms", 100_000,
+                "default.api.timeout.ms", 600_000, "delivery.timeout.ms", 600_000, "max.block.ms", 600_000, "retry.backoff.max.ms", 100, "linger.ms", args[1].equals("fill") ? 50 : 0);
         int partitions = Integer.parseInt(args[2]);
         int each = Math.min(100, partitions);
         int topics = partitions / each;
         switch (args[1]) {
             case "create" -> {
                 try (var admin = Admin.create(config)) {
+                    admin.createTopics(List.of(new NewTopic("warm", 6, (short) 3))).all().get();
                     for (int from = 0; from < topics; from += TOPICS_AT_ONCE) {
                         var some = IntStream.range(from, Math.min(topics, from + TOPICS_AT_ONCE));
                         admin.createTopics(some.mapToObj(n -> new NewTopic("many-" + n, each, (short) 3)).toList()).all().get();
@@ -59,6 +63,16 @@ public final class ManyPartitions {
                     }
                     ms.sort(null);
                     System.out.printf("%.1f, %.1f%n", ms.get(ms.size() / 2), ms.get(ms.size() * 99 / 100));
+                }
+            }
+            case "gap" -> {
+                try (var producer = producer(config)) {
+                    producer.send(record("warm", 0)).get();
+                    int leader = producer.partitionsFor("warm").stream().filter(each -> each.partition() == 0).findFirst().orElseThrow().leader().id();
+                    long startNanos = System.nanoTime();
+                    ProcessHandle.of(Long.parseLong(args[2 + leader])).orElseThrow().destroyForcibly();
+                    producer.send(record("warm", 0)).get();
+                    System.out.printf("%.1f%n", (System.nanoTime() - startNanos) / 1e9);
                 }
             }
             default -> throw new IllegalArgumentException(args[1]);

@@ -1,7 +1,7 @@
 # Starts three nodes of takhin or Kafka on 127.0.0.1, and runs load generators against them. Sourced after lib.sh by benchmarks with three nodes.
 #   TAKHIN_JAVA_OPTS   options of each daemon (default: none, as installed)
 #   KAFKA_HEAP         heap of each Kafka node (default: that of Kafka's start script, -Xms1g -Xmx1g)
-takhin_pids=() kafka_pids=()
+takhin_pids=() kafka_pids=() node_ids=(1 2 3)
 
 # Kills all nodes and waits until they have ended.
 stop_clusters() {
@@ -27,14 +27,14 @@ start_takhin() {
   local id port=$1 voters=''
   shift
   takhin_bootstrap=
-  for id in 1 2 3; do
+  for id in "${node_ids[@]}"; do
     voters+=${voters:+,}$id@127.0.0.1:$((port + id))
     takhin_bootstrap+=${takhin_bootstrap:+,}127.0.0.1:$((port + 10 + id))
   done
   TAKHIN_BOOTSTRAP=127.0.0.1:$((port + 21)),127.0.0.1:$((port + 22)),127.0.0.1:$((port + 23))
   export TAKHIN_BOOTSTRAP
-  for id in 1 2 3; do
-    "$takhin" serve --id $id --data-dir "$bench_dir/n$port-$id" --raft 127.0.0.1:$((port + id)) --initial-voters "$voters" \
+  for id in "${node_ids[@]}"; do
+    "$takhin" serve --id "$id" --data-dir "$bench_dir/n$port-$id" --raft 127.0.0.1:$((port + id)) --initial-voters "$voters" \
       --kafka 127.0.0.1:$((port + 10 + id)) --admin 127.0.0.1:$((port + 20 + id)) "${@//@/$id}" >>"$bench_dir/out" 2>>"$bench_dir/log$id" &
     takhin_pids[id]=$!
     disown # suppresses the shell's message when it ends
@@ -62,13 +62,13 @@ kafka_class() {
 start_kafka() {
   local id directory voters=''
   kafka_bootstrap=
-  for id in 1 2 3; do
+  for id in "${node_ids[@]}"; do
     voters+=${voters:+,}$id@127.0.0.1:$(($1 + 10 + id))
     kafka_bootstrap+=${kafka_bootstrap:+,}127.0.0.1:$(($1 + id))
   done
-  for id in 1 2 3; do
+  for id in "${node_ids[@]}"; do
     directory=$bench_dir/kafka$id
-    mkdir "$directory"
+    mkdir -p "$directory"
     cat >"$directory/server.properties" <<P
 process.roles=broker,controller
 node.id=$id
@@ -80,7 +80,7 @@ default.replication.factor=3
 min.insync.replicas=2
 offsets.topic.replication.factor=3
 P
-    (kafka_class kafka.tools.StorageTool format -t dGFraGluLWJlbmNoLTAwMQ -c "$directory/server.properties") >"$directory/format" 2>&1 ||
+    [[ -e $directory/data ]] || (kafka_class kafka.tools.StorageTool format -t dGFraGluLWJlbmNoLTAwMQ -c "$directory/server.properties") >"$directory/format" 2>&1 ||
       { tail -n 5 "$directory/format" >&2; die "a Kafka node can't be formatted"; }
     # The other options of Kafka's start script.
     # shellcheck disable=SC2086 # options are split at spaces intentionally

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares three warm nodes of takhin with three warm nodes of Apache Kafka on this machine, alternately: K T K T ...
-#   compare.sh [-r ROUNDS] [-m MIB] [-p PARTITIONS] [-b TAKHIN] [CASE...]    default: 5 rounds of 300 MiB, 6 partitions, all cases
+#   compare.sh [-r ROUNDS] [-m MIB] [-p PARTITIONS] [-n NODES] [-b TAKHIN] [CASE...]    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes, all cases
 #   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
 # Cases: large-1k large-100      acks=all, idempotent, batches of 64 KiB, records of 1 KiB and 100 B
 #        default-1k default-100  the same with batches of 16 KiB, the default of Kafka's producer
@@ -11,6 +11,8 @@
 #        fan-out                 large-1k while three consumers read at the end of the log
 #        ack ack-synced          one record at a time: median and 99th percentile until it is acknowledged; Kafka flushes or not
 #        rate rate-synced        the same at 1000 records per second
+#        end-to-end              from sending a record of 1 KiB to reading it, at half the throughput of the slower side
+#        trickle idle            CPU time of all nodes, in % of a core: at 200 records per second to 10 partitions, and without clients
 #        limits                  what no broker could exceed here: kcat against a sink that only acknowledges, and synced writes alone
 #        spread clients tls      the scripts of these names
 # In each case a side is warm when three rounds in a row have not lowered its cost by more than 5 %: the CPU time per MB, or the median latency.
@@ -23,17 +25,18 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
 rounds=5 mib=300 partitions=6 before=''
-while getopts r:m:p:b: option; do
+while getopts r:m:p:n:b: option; do
   case $option in
     r) rounds=$OPTARG ;;
     m) mib=$OPTARG ;;
     p) partitions=$OPTARG ;;
+    n) mapfile -t node_ids < <(seq "$OPTARG") ;;
     b) before=$OPTARG ;;
     *) exit 2 ;;
   esac
 done
 shift $((OPTIND - 1))
-all=(large-1k large-100 default-1k default-100 zstd synced-1k transactions consume fan-out ack ack-synced rate rate-synced limits spread clients tls)
+all=(large-1k large-100 default-1k default-100 zstd synced-1k transactions consume fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
 cases=("$@")
 ((${#cases[@]})) || cases=("${all[@]}")
 for case in "${cases[@]}"; do [[ " ${all[*]} " == *" $case "* ]] || die "unknown case $case"; done
@@ -42,6 +45,7 @@ command -v kcat >/dev/null || die 'kcat is needed: apt-get install kcat'
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
 compile Acknowledged
+compile EndToEnd
 # Lines of random text, which zstd reduces to three quarters.
 head -c $((mib * 786432)) /dev/urandom | base64 -w 1024 >"$bench_dir/1k"
 [[ ${cases[*]} != *-100* ]] || head -c $((mib * 786432)) /dev/urandom | base64 -w 100 >"$bench_dir/100"
@@ -99,8 +103,22 @@ timed() {
   sync
   cpu=$(cpu_of "${pids[@]}") start=$(now_ms)
   "${@:2}" >/dev/null
-  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) -v mib="$mib" -v resident="$(resident_of "${pids[@]}")" \
-    'BEGIN { printf "%.2f %.1f %d\n", cpu / mib, mib * 1000 / ms, resident / 3 / 1024 }'
+  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) -v mib="$mib" -v resident=$(($(resident_of "${pids[@]}") / ${#pids[@]})) \
+    'BEGIN { printf "%.2f %.1f %d\n", cpu / mib, mib * 1000 / ms, resident / 1024 }'
+}
+
+# share_of_core SIDE COMMAND...: prints the nodes' CPU time in % of the command's duration.
+share_of_core() {
+  local -n pids=$1_pids
+  local cpu start
+  cpu=$(cpu_of "${pids[@]}") start=$(now_ms)
+  "${@:2}" >/dev/null
+  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) 'BEGIN { printf "%.1f\n", cpu * 100 / ms }'
+}
+
+end_to_end() {
+  local -n bootstrap=$1_bootstrap
+  (kafka_class -Xmx512m -cp "$bench_dir/classes:$kafka_lib/*" EndToEnd "$bootstrap" "$2" "$half_rate") 2>>"$bench_dir/load.log"
 }
 
 # measure SIDE CASE: prints the figures of one round, the cost first.
@@ -109,6 +127,9 @@ measure() {
   case $2 in
     ack*) acknowledge "$1" "$2" 5000 1024 ;;
     rate*) acknowledge "$1" "$2" 10000 100 1000 ;;
+    end-to-end) end_to_end "$1" "$2" ;;
+    trickle) share_of_core "$1" acknowledge "$1" "$2" 1500 100 200 ;;
+    idle) share_of_core "$1" sleep 10 ;;
     transactions) produce "$1" "$2" 1024 "$mib" batch.size=65536 linger.ms=5 --transaction-duration-ms 100 | awk '{print $2, $1, $4}' ;;
     consume) timed "$1" read_from "$1" "$2" beginning ;;
     fan-out)
@@ -152,8 +173,10 @@ summarise() {
 }
 
 compare() {
-  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB' side flush round
+  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB' side flush round half_rate
   [[ $case != ack* && $case != rate* ]] || partitions=1 heads='p50_us p99_us'
+  [[ $case != end-to-end ]] || heads='p50_us p99_us'
+  [[ $case != trickle && $case != idle ]] || partitions=10 heads='CPU_%'
   ((${#takhin_pids[@]})) || start_both
   row "$case" '' "$heads"
   for side in kafka takhin; do
@@ -161,8 +184,12 @@ compare() {
     [[ $case != *synced* || $side != kafka ]] || flush=flush.messages=1
     topics $side --create --topic "$case" --partitions "$partitions" --replication-factor 3 ${flush:+--config $flush}
     [[ $case != consume ]] || write $side "$case"
-    warm_up $side "$case"
   done
+  if [[ $case == end-to-end ]]; then
+    half_rate=$(for side in kafka takhin; do timed $side write $side "$case"; done | awk '{printf "%d\n", $2 * 512}' | sort -n | sed -n 1p)
+    row '' '' "$half_rate records per second"
+  fi
+  for side in kafka takhin; do warm_up $side "$case"; done
   for ((round = 1; round <= rounds; round++)); do
     for side in kafka takhin; do
       measure $side "$case" >"$bench_dir/$side"
