@@ -83,6 +83,9 @@ public final class FeatureLevel {
     /** The first level at which a topic can be protected against deletion. */
     public static final int PROTECTED_TOPICS = 6;
 
+    /** The first level at which the snapshots of data groups have most partitions in packed form. */
+    public static final int PACKED_PARTITIONS = 6;
+
     private FeatureLevel() {}
 
     /**

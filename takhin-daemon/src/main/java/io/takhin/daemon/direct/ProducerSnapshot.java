@@ -65,7 +65,8 @@ public record ProducerSnapshot(Path file) {
         for (var image : images) {
             var used = used(image);
             all.addAll(used);
-            workers.add(new DataSnapshot(image.group(), DataSnapshot.partitions(image, used), image.featureLevel()));
+            workers.add(
+                    new DataSnapshot(image.group(), DataSnapshot.partitions(image, used), image.featureLevel(), null));
         }
         var failures = logs.flush(all);
         if (!failures.isEmpty()) {

@@ -13,8 +13,13 @@ public final class PartitionScans {
 
     private PartitionScans() {}
 
+    /** Whether these are so few partitions that work for each of them needs no care. */
+    public static boolean areFew(long partitions) {
+        return partitions <= FEW;
+    }
+
     /** Whether a scan of this many partitions may be repeated, a time after the last one. */
     public static boolean mayRepeat(long partitions, long elapsedNanos) {
-        return partitions <= FEW || elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(partitions);
+        return areFew(partitions) || elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(partitions);
     }
 }

@@ -49,6 +49,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * [logs]/[topicId]/[topic]-[p]/        segments, indexes, producer snapshots and leader epochs, in Kafka's format
  * [logs]/recovery-points               for each log, the offset before which everything is flushed, {@link OffsetCheckpoint}
  * [logs]/start-offsets                 for each trimmed log, its first offset, {@link OffsetCheckpoint}
+ * [logs]/[either of them].recent       with many logs, the latest changes of that file
  * [logs]/.clean                        exists only between a clean shutdown and the next start
  * [logs]/.trash/                       directories that are being deleted
  * </pre>

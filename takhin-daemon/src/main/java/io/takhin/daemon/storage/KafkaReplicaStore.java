@@ -112,6 +112,11 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     }
 
     @Override
+    public Collection<PartitionId> openPartitions() {
+        return List.copyOf(logs.keySet());
+    }
+
+    @Override
     public Map<PartitionId, Exception> openAll(
             Collection<TopicState> requested, Map<PartitionId, Long> endOffsets, Progress progress) throws IOException {
         var topics = requested.stream().map(this::register).toList();

@@ -367,6 +367,16 @@ final class LazyLog implements ReplicaLog {
     }
 
     @Override
+    public boolean restsAt(long startOffset, long endOffset) {
+        return ifResting()
+                .filter(log -> log.startOffset() == startOffset
+                        && startOffset < endOffset
+                        && log.highWatermark() == endOffset
+                        && log.endOffset() == endOffset)
+                .isPresent();
+    }
+
+    @Override
     public boolean mayHaveGaps() {
         return peek(KafkaReplicaLog::mayHaveGaps, summary -> summary.hasGaps() || all.config(id).compact);
     }

@@ -5,6 +5,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.file.FreeSpace;
+import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.PartitionTable;
@@ -42,7 +43,9 @@ import org.slf4j.LoggerFactory;
  * <p>A log rests only once its records are flushed and its recovery point and start offset are in the store's
  * checkpoints, so it needs no recovery whatever happens next. Its summary has the sizes and modification times that its
  * files had then. At a start, a log rests if its summary agrees with both the checkpoints and the files. All other logs
- * are opened and recovered, so an outdated or missing summary costs only time. Thread-safe.
+ * are opened and recovered, so an outdated or missing summary costs only time. After a clean shutdown no summary is
+ * outdated, so with many logs their files are compared later: by {@link #inspectSome}, and when a log opens.
+ * Thread-safe.
  */
 final class RestingLogs {
 
@@ -129,14 +132,16 @@ final class RestingLogs {
 
     /** Lets a log of the last run rest, if that is possible. Otherwise the caller has to open or remove it. */
     boolean resume(TopicState topic, PartitionId id, LastShutdown lastRun) {
-        var directory = store.opener.directory(topic, id);
         var summary = table.get(id);
         if (summary.isPresent()) {
+            boolean isLeftToInspection = lastRun.clean() && !PartitionScans.areFew(all.size());
             return isCheckpointed(summary.get(), lastRun)
-                    && Summaries.isCurrent(summary.get(), directory)
+                    && (isLeftToInspection || Summaries.isCurrent(summary.get(), store.opener.directory(topic, id)))
                     && !mayNeedCompaction(id, summary.get());
         }
-        boolean empty = lastRun.recoveryPoint() == 0 && lastRun.startOffset() == 0 && Files.notExists(directory);
+        boolean empty = lastRun.recoveryPoint() == 0
+                && lastRun.startOffset() == 0
+                && Files.notExists(store.opener.directory(topic, id));
         if (empty) {
             find(id).orElseThrow().beginEmpty();
         }
@@ -147,8 +152,9 @@ final class RestingLogs {
         return checkpoint.recoveryPoint() == log.endOffset() && checkpoint.startOffset() <= log.startOffset();
     }
 
-    /** Removes the summaries that belong to no log. */
+    /** Removes the summaries and offsets that belong to no log. */
     void removeStrays() {
+        store.files.removedUnless(this::hasFiles);
         if (table.size()
                 > all.values().stream()
                         .filter(log -> !log.hasNoFiles() && log.ifOpen().isEmpty())
@@ -162,6 +168,7 @@ final class RestingLogs {
         var open = Optional.ofNullable(all.remove(id)).flatMap(LazyLog::remove);
         store.logs.remove(id);
         table.remove(id);
+        store.files.removed(id);
         store.maintenance().verified(id);
         return open;
     }

@@ -5,22 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.kafka.net.RawClient;
+import io.takhin.daemon.memory.MemoryShare;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -31,6 +38,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -50,6 +60,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
@@ -74,6 +85,9 @@ class EndlessStateIT {
 
     /** Later versions have topic ids instead of names. */
     private static final short OFFSETS_WITH_NAMES = 9;
+
+    /** Later versions have topic ids instead of names. */
+    private static final short FETCH_WITH_NAMES = 12;
 
     /** More than the node's heap can hold of each kind. */
     private static final int REQUESTS_MAX = 100_000;
@@ -169,6 +183,99 @@ class EndlessStateIT {
                     client.close();
                 }
             }
+        }
+    }
+
+    /**
+     * Fills the pools that clients can keep full, all at once, on the smallest default heap. The heap must then still
+     * have room for whatever the pools would accept besides, including the whole of those that are used only for
+     * moments.
+     */
+    @Test
+    @Timeout(900)
+    void hasRoomForAllPoolsAtOnce() throws Exception {
+        var program = new ArrayList<>(List.of("env", "TAKHIN_KAFKA_RECEIVE_TIMEOUT=15m"));
+        program.addAll(JavaCommand.ofNode(ServeMain.class, "-Xmx384m", "-Xmn64m", "-XX:+ExitOnOutOfMemoryError"));
+        var held = new ConcurrentLinkedQueue<Socket>();
+        try (var cluster = ServeCluster.start(directory, 1, program);
+                var admin = cluster.admin(1)) {
+            // Given
+            admin.call(
+                    AdminMethods.TOPIC_CREATE,
+                    new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false, false),
+                    Duration.ofSeconds(30));
+            useAll(cluster, 1);
+
+            // When
+            assertEquals(Errors.POLICY_VIOLATION, attack(cluster, EndlessStateIT::newPartitions));
+            assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newLogs, 4000 / PARTITIONS));
+            assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newProducer, 2 * PRODUCERS));
+            assertEquals(Errors.POLICY_VIOLATION, attack(cluster, EndlessStateIT::newTransactionalId));
+            assertEquals(Errors.POLICY_VIOLATION, attack(cluster, EndlessStateIT::newOffsets));
+            assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newFetchSession, 40));
+            // Again, because logs close when they are idle.
+            assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newLogs, 4000 / PARTITIONS));
+            for (int n = 0; n < 80; n++) {
+                holdRequest(cluster, n, held);
+            }
+            ServeCluster.await(
+                    () -> "requests fill their pool: " + pools(admin),
+                    () -> pools(admin).stream()
+                            .anyMatch(pool -> pool.name().equals(MemoryShare.KAFKA_REQUESTS.poolName())
+                                    && pool.usedBytes() > pool.maxBytes() * 0.7));
+
+            // Then
+            var metrics = pools(admin);
+            long live = LiveHeap.bytes(cluster.pid(1));
+            // The serial collector keeps one survivor space empty.
+            long heap = (384 - 64 / 10) << 20;
+            long unfilled = Stream.of(MemoryShare.values())
+                    .filter(share -> share != MemoryShare.PARTITIONS && share != MemoryShare.FETCH_SESSIONS)
+                    .mapToLong(share -> share.of(heap)
+                            - metrics.stream()
+                                    .filter(pool -> pool.name().equals(share.poolName()))
+                                    .mapToLong(NodeMetrics.MemoryPool::usedBytes)
+                                    .sum())
+                    .sum();
+            var figures = (live >> 20) + " MiB are live, and the pools would accept " + (unfilled >> 20) + " more: "
+                    + metrics;
+            System.out.println(figures);
+            assertTrue(live + unfilled < heap, figures);
+            close(held);
+            useAll(cluster, 2);
+        } finally {
+            close(held);
+        }
+    }
+
+    private static List<NodeMetrics.MemoryPool> pools(HttpAdminClient admin) {
+        return admin.call(AdminMethods.METRICS, new NodeMetrics.Request(1), Duration.ofSeconds(30))
+                .memory();
+    }
+
+    /** Sends all but the end of a request, in the background and from an address of its own. */
+    private static void holdRequest(ServeCluster cluster, int number, Queue<Socket> held) throws IOException {
+        var address = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) (number + 1)});
+        var socket =
+                new Socket(InetAddress.getLoopbackAddress(), cluster.ports(1).kafka(), address, 0);
+        held.add(socket);
+        int bytes = 900_000;
+        var frame = ByteBuffer.allocate(bytes)
+                .putInt(bytes)
+                .putShort(ApiKeys.PRODUCE.id)
+                .putShort(PRODUCE_WITH_NAMES);
+        Thread.ofVirtual().start(() -> {
+            try {
+                socket.getOutputStream().write(frame.array());
+            } catch (IOException e) {
+                // The test has closed it.
+            }
+        });
+    }
+
+    private static void close(Queue<Socket> sockets) throws IOException {
+        for (var socket : sockets) {
+            socket.close();
         }
     }
 
@@ -286,14 +393,38 @@ class EndlessStateIT {
 
     /** Ids that are far apart take the most memory. */
     private static AbstractRequest newProducer(int number) {
-        var partitions = IntStream.range(0, PARTITIONS)
-                .mapToObj(partition -> new PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(MemoryRecords.withIdempotentRecords(
-                                Compression.NONE, (number + 1L) << 49, (short) 0, 0, new SimpleRecord(new byte[1]))))
+        return produce(
+                TOPIC,
+                0,
+                MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, (number + 1L) << 48, (short) 0, 0, new SimpleRecord(new byte[1])));
+    }
+
+    /** Opens some logs of the first topic of {@link #newPartitions}. */
+    private static AbstractRequest newLogs(int number) {
+        return produce(
+                "new-0",
+                number * PARTITIONS,
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])));
+    }
+
+    /** A session with the second topic of {@link #newPartitions}. */
+    private static AbstractRequest newFetchSession(int number) {
+        var partitions = IntStream.range(0, 4000)
+                .mapToObj(partition ->
+                        new FetchPartition().setPartition(partition).setPartitionMaxBytes(1))
+                .toList();
+        var topic = new FetchTopic().setTopic("new-1").setPartitions(partitions);
+        return new FetchRequest(new FetchRequestData().setSessionEpoch(0).setTopics(List.of(topic)), FETCH_WITH_NAMES);
+    }
+
+    private static AbstractRequest produce(String topic, int firstPartition, MemoryRecords records) {
+        var partitions = IntStream.range(firstPartition, firstPartition + PARTITIONS)
+                .mapToObj(partition ->
+                        new PartitionProduceData().setIndex(partition).setRecords(records))
                 .toList();
         var topics = new TopicProduceDataCollection();
-        topics.add(new TopicProduceData().setName(TOPIC).setPartitionData(partitions));
+        topics.add(new TopicProduceData().setName(topic).setPartitionData(partitions));
         return ProduceRequest.builder(new ProduceRequestData()
                         .setAcks((short) -1)
                         .setTimeoutMs(10_000)

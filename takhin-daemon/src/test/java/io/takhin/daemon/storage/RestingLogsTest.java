@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -380,6 +381,24 @@ class RestingLogsTest {
         assertTrue(damage.contains("it has offsets 1 to 2 instead of 0 to 2"), damage);
         store.store().delete(topic);
         assertEquals(Map.of(), store.store().damages());
+    }
+
+    @Test
+    void findsAmongManyLogsASegmentThatWasDeletedAfterACleanShutdown() throws IOException {
+        // Given
+        var topic = store.create("orders", 6000, Map.of());
+        append(log(topic, 0), "a");
+        store.stop();
+        Files.delete(store.segment(topic, 0, ".log"));
+        Files.setLastModifiedTime(store.directory(topic), FileTime.fromMillis(1));
+        // When
+        store.reopen();
+        assertEquals(0, store.store().logs.size());
+        for (int round = 0; round < 6; round++) {
+            store.store().maintenance().findDeletedFiles();
+        }
+        // Then
+        assertEquals(Set.of(topic.partition(0)), store.store().damages().keySet());
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.placement.DataGroupLoad;
+import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A data group: the records of its partitions. Decisions depend only on the group's own log, not on the metadata (which
@@ -37,6 +39,11 @@ public final class DataGroup implements ClusterMachine {
 
     /** Maximum number of records of a partition that is recovered first. */
     private static final int SMALL_RECORDS = 100_000;
+
+    /** The sizes of entries that are applied from {@link #copy}. */
+    private static final int COPY_BYTES_MIN = 16 << 10;
+
+    private static final int COPY_BYTES_MAX = 1 << 20;
 
     private final Replicas replicas;
     private final Signals signals;
@@ -49,6 +56,9 @@ public final class DataGroup implements ClusterMachine {
     private volatile DataGroupImage snapshotted;
     /** The offline partitions whose logs were emptied to copy all records. Used by the thread that recovers. */
     private final Set<PartitionId> emptied = new HashSet<>();
+
+    /** Used by the thread that applies entries. */
+    private ByteBuffer copy = ByteBuffer.allocate(0);
 
     /** A group without entries. */
     public DataGroup(int group, Replicas replicas, Signals signals, FaultHandler faults) {
@@ -105,7 +115,7 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public byte[] apply(long term, long index, ByteBuffer entry) {
-        var applied = DataMachine.apply(image, term, index, entry);
+        var applied = DataMachine.apply(image, term, index, writable(entry));
         if (applied.fault() != null) {
             faults.entrySkipped("data-" + image.group(), index, applied.fault());
         }
@@ -116,6 +126,21 @@ public final class DataGroup implements ClusterMachine {
             case DataMachine.Reply.Appends(var partitions, var outcomes) ->
                 AppendReply.toBytes(known(partitions, outcomes));
         };
+    }
+
+    /**
+     * Offsets are written into the batches of an entry, so they need a copy. This one leaves no garbage, and the JDK
+     * writes it to the file without a further one. It is valid until the next entry.
+     */
+    private ByteBuffer writable(ByteBuffer entry) {
+        int bytes = entry.remaining();
+        if (!AppendEntry.is(entry) || bytes < COPY_BYTES_MIN || bytes > COPY_BYTES_MAX) {
+            return entry;
+        }
+        if (copy.capacity() < bytes) {
+            copy = ByteBuffer.allocateDirect(2 * Integer.highestOneBit(bytes - 1));
+        }
+        return copy.clear().put(entry).flip();
     }
 
     private void carryOut(LogEffect effect) {
@@ -203,7 +228,7 @@ public final class DataGroup implements ClusterMachine {
         var taken = image;
         var deletable = replicas.deletable(taken.group());
         // Includes those that a newer group has taken over: a restart may restore their logs from this snapshot.
-        var incomplete = taken.partitions()
+        var incomplete = (replicas.noneOffline() ? Stream.<PartitionId>empty() : taken.partitions())
                 .filter(id -> replicas.isOffline(id) && !taken.partition(id).released())
                 .collect(Collectors.toSet());
         long failures = replicas.offline().failures();
@@ -211,8 +236,8 @@ public final class DataGroup implements ClusterMachine {
             @Override
             public void flush() throws IOException {
                 replicas.store()
-                        .flush(taken.partitions()
-                                .filter(id -> !incomplete.contains(id))
+                        .flush(replicas.store().openPartitions().stream()
+                                .filter(id -> taken.has(id) && !incomplete.contains(id))
                                 .toList())
                         .forEach(replicas.offline()::fail);
                 if (replicas.offline().failures() != failures) {
@@ -235,13 +260,13 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public void load(long index, byte[] body) {
-        load(read(body));
+        var snapshot = read(body);
+        load(snapshot.image(), snapshot.incomplete());
     }
 
-    /** Restores the state of a snapshot. The logs must be open. */
-    public void load(DataSnapshot snapshot) {
-        var incomplete = snapshot.incomplete();
-        image = snapshot.image();
+    /** Restores the image of a snapshot, with its {@link DataSnapshot#incomplete} partitions. The logs must be open. */
+    public void load(DataGroupImage loaded, Set<PartitionId> incomplete) {
+        image = loaded;
         snapshotted = image;
         replicas.store()
                 .forEach(

@@ -62,6 +62,9 @@ final class LogEffects {
      * @throws IOException if the log ends before that state
      */
     static void restore(ReplicaLog log, PartitionState state) throws IOException {
+        if (log.restsAt(state.startOffset(), state.endOffset())) {
+            return;
+        }
         if (log.mayHaveGaps()) {
             // Compaction may have removed the last records, so that the file ends earlier.
             log.skipTo(state.endOffset());

@@ -12,6 +12,7 @@ import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.log.LogStore;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -124,8 +126,11 @@ public final class RaftGroupReplicas {
                     .ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
         }
         replicas.expect(DeletedTopics.of(metadata.machine().newest(), later));
-        replicas.open(snapshots.values().stream().map(DataSnapshot::image).toList(), progress);
-        snapshots.forEach(DataGroup::load);
+        var images = new LinkedHashMap<DataGroup, DataGroupImage>();
+        snapshots.forEach((group, snapshot) -> images.put(group, snapshot.image()));
+        replicas.open(images.values(), progress);
+        snapshots.forEach(
+                (group, snapshot) -> group.load(Objects.requireNonNull(images.get(group)), snapshot.incomplete()));
     }
 
     RaftGroupReplica<MetadataGroup> metadata() {

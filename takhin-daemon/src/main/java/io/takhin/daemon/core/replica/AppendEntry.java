@@ -79,7 +79,8 @@ public record AppendEntry(long nowMs, List<Item> items) {
 
     /**
      * Reads an entry whose first byte was {@code kind}. The batches are copied, because the Raft log's cache must not
-     * change, except large ones in a buffer that is not read-only.
+     * change, except in a buffer that is not read-only: there large ones, and all if it is outside the heap, are
+     * slices.
      *
      * @throws RuntimeException if {@link #toBytes} did not write it
      */
@@ -101,7 +102,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
             }
             var batches = bytes.slice(bytes.position(), length);
             bytes.position(bytes.position() + length);
-            if (bytes.isReadOnly() || length < BatchFormat.LARGE_BYTES / 2) {
+            if (bytes.isReadOnly() || (!bytes.isDirect() && length < BatchFormat.LARGE_BYTES / 2)) {
                 batches = ByteBuffer.allocate(length).put(batches).flip();
             }
             items.add(new Item(partition, origin, batches));

@@ -24,8 +24,8 @@ public final class DataGroupImage {
     private final int group;
     private final int featureLevel;
     private final PMap<TopicId, Placed> topics;
-    /** The partitions whose state is not {@link PartitionState#EMPTY}. */
-    private final PMap<PartitionId, PartitionState> partitions;
+    /** The states of the partitions; a topic whose partitions are all empty has no entry. */
+    private final PMap<TopicId, PartitionStates> partitions;
     /** The sum of {@link #bytesOf} over all partitions. */
     private final long producerBytes;
 
@@ -33,7 +33,7 @@ public final class DataGroupImage {
             int group,
             int featureLevel,
             PMap<TopicId, Placed> topics,
-            PMap<PartitionId, PartitionState> partitions,
+            PMap<TopicId, PartitionStates> partitions,
             long producerBytes) {
         this.group = group;
         this.featureLevel = featureLevel;
@@ -68,7 +68,7 @@ public final class DataGroupImage {
     /** A copy at another feature level. */
     public DataGroupImage at(int newFeatureLevel) {
         long bytes = partitions.values().stream()
-                .mapToLong(state -> bytesOf(state.producers(), newFeatureLevel))
+                .mapToLong(states -> bytesOf(states, newFeatureLevel))
                 .sum();
         return new DataGroupImage(group, newFeatureLevel, topics, partitions, bytes);
     }
@@ -109,7 +109,12 @@ public final class DataGroupImage {
 
     /** The state of a partition. */
     public PartitionState partition(PartitionId partition) {
-        return partitions.getOrDefault(partition, PartitionState.EMPTY);
+        return states(partition.topicId()).get(partition.partition());
+    }
+
+    PartitionStates states(TopicId topic) {
+        var states = partitions.get(topic);
+        return states == null ? PartitionStates.EMPTY : states;
     }
 
     /** The memory for the producers of all partitions, in bytes. */
@@ -120,6 +125,12 @@ public final class DataGroupImage {
     /** The memory for the producers of a partition, in bytes. */
     public long producerBytes(PartitionId partition) {
         return bytesOf(producers(partition), featureLevel);
+    }
+
+    private static long bytesOf(PartitionStates states, int level) {
+        return states.values().stream()
+                .mapToLong(state -> bytesOf(state.producers(), level))
+                .sum();
     }
 
     private static long bytesOf(Producers producers, int level) {
@@ -163,22 +174,39 @@ public final class DataGroupImage {
             return this;
         }
         return new DataGroupImage(group, featureLevel, topics.minus(id), partitions, producerBytes)
-                .without(partitionsOf(gone.topic).toList());
+                .with(id, PartitionStates.EMPTY);
     }
 
     private DataGroupImage without(List<PartitionId> gone) {
-        long producers = gone.stream().mapToLong(this::producerBytes).sum();
-        return new DataGroupImage(group, featureLevel, topics, partitions.minusAll(gone), producerBytes - producers);
+        var image = this;
+        for (var partition : gone) {
+            image = image.with(partition, PartitionState.EMPTY);
+        }
+        return image;
     }
 
     /** A copy with another state of a partition. */
     public DataGroupImage with(PartitionId partition, PartitionState state) {
+        var states = states(partition.topicId());
+        long before = bytesOf(states.get(partition.partition()).producers(), featureLevel);
+        return with(
+                partition.topicId(),
+                states.with(partition.partition(), state),
+                bytesOf(state.producers(), featureLevel) - before);
+    }
+
+    /** A copy with other states of all partitions of a topic. */
+    DataGroupImage with(TopicId topic, PartitionStates states) {
+        return with(topic, states, bytesOf(states, featureLevel) - bytesOf(states(topic), featureLevel));
+    }
+
+    private DataGroupImage with(TopicId topic, PartitionStates states, long addedProducerBytes) {
         return new DataGroupImage(
                 group,
                 featureLevel,
                 topics,
-                state.equals(PartitionState.EMPTY) ? partitions.minus(partition) : partitions.plus(partition, state),
-                producerBytes - producerBytes(partition) + bytesOf(state.producers(), featureLevel));
+                states.values().isEmpty() ? partitions.minus(topic) : partitions.plus(topic, states),
+                producerBytes + addedProducerBytes);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,9 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the number of the data group
  * @param featureLevel the feature level that it needs, null for the first one
+ * @param packed from {@link FeatureLevel#PACKED_PARTITIONS} on, most partitions as the pages of
+ *     {@link PartitionStates}, by the id of their topic. {@link Topic#partitions} then has the others, except for empty
+ *     ones. Null before
  */
 public record DataSnapshot(
-        int group, List<Topic> topics, @Nullable Integer featureLevel) {
+        int group,
+        List<Topic> topics,
+        @Nullable Integer featureLevel,
+        @Nullable Map<String, List<byte[]>> packed) {
 
     /** Copies the list. */
     public DataSnapshot {
@@ -74,13 +81,31 @@ public record DataSnapshot(
     /** The snapshot of an image; {@code incomplete} are the partitions whose logs on this node lack records. */
     public static DataSnapshot of(DataGroupImage image, Set<PartitionId> incomplete) {
         var topics = new ArrayList<Topic>();
+        var packed =
+                image.featureLevel() >= FeatureLevel.PACKED_PARTITIONS ? new TreeMap<String, List<byte[]>>() : null;
+        var incompleteOf = incomplete.stream().collect(Collectors.groupingBy(PartitionId::topicId));
         for (var placed : image.topics()) {
-            var partitions = image.partitionsOf(placed.topic())
-                    .map(id -> partition(image, id, incomplete.contains(id)))
+            var topic = placed.topic();
+            Stream<PartitionId> listed;
+            if (packed == null) {
+                listed = image.partitionsOf(topic);
+            } else {
+                var states = image.states(topic.id()).packed();
+                if (!states.pages().isEmpty()) {
+                    packed.put(topic.id().toString(), states.pages());
+                }
+                listed = Stream.concat(
+                                states.others().stream().map(topic::partition),
+                                incompleteOf.getOrDefault(topic.id(), List.of()).stream()
+                                        .filter(image::has))
+                        .distinct()
+                        .sorted(Comparator.comparingInt(PartitionId::partition));
+            }
+            var partitions = listed.map(id -> partition(image, id, incomplete.contains(id)))
                     .toList();
-            topics.add(new Topic(placed.topic(), placed.metadataIndex(), partitions));
+            topics.add(new Topic(topic, placed.metadataIndex(), partitions));
         }
-        return new DataSnapshot(image.group(), topics, LevelMark.of(image.featureLevel()));
+        return new DataSnapshot(image.group(), topics, LevelMark.of(image.featureLevel()), packed);
     }
 
     /** Some partitions of an image, by topic. */
@@ -127,6 +152,10 @@ public record DataSnapshot(
         var image = DataGroupImage.empty(group).at(LevelMark.of(featureLevel));
         for (var topic : topics) {
             image = image.with(topic.topic, topic.metadataIndex);
+            var pages = packed == null ? null : packed.get(topic.topic.id().toString());
+            if (pages != null) {
+                image = image.with(topic.topic.id(), PartitionStates.ofPages(pages));
+            }
             for (var partition : topic.partitions) {
                 image = image.with(topic.topic.partition(partition.partition), partition.state());
             }

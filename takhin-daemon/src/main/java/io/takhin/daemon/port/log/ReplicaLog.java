@@ -22,6 +22,7 @@ public interface ReplicaLog extends PartitionLog {
     /**
      * Appends committed batches that have their offsets and epochs, and advances the high watermark to their end. The
      * first offset is {@link #endOffset}, or a later one if the source of a copy was compacted. Not flushed on return.
+     * The caller may reuse the buffer afterwards.
      */
     void appendCommitted(ByteBuffer stamped) throws IOException;
 
@@ -79,4 +80,9 @@ public interface ReplicaLog extends PartitionLog {
      * @param appendTimeMs the append time, if the topic's batches are stamped with it, -1 otherwise
      */
     record Validated(ByteBuffer batches, AppendOrigin origin, long appendTimeMs) {}
+
+    /** Whether the log is closed, and known to have committed records from one offset up to another, and no others. */
+    default boolean restsAt(long startOffset, long endOffset) {
+        return false;
+    }
 }

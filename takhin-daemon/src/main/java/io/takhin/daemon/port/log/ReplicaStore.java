@@ -121,6 +121,9 @@ public interface ReplicaStore extends LogStore {
         // Stores in memory are never damaged.
     }
 
+    /** The partitions whose logs are open. All others rest, and are flushed already. */
+    Collection<PartitionId> openPartitions();
+
     /** Flushes the logs of these partitions; ignores those that this node does not have. */
     Map<PartitionId, Exception> flush(Collection<PartitionId> partitions);
 

@@ -29,7 +29,7 @@ public record OffsetCheckpoint(Path file) {
     private static final String CRC = "crc32c ";
 
     /**
-     * Reads all offsets; empty if the file doesn't exist.
+     * Reads all offsets into a new map; empty if the file doesn't exist.
      *
      * @throws CorruptLogException if the file is damaged
      */
@@ -38,7 +38,7 @@ public record OffsetCheckpoint(Path file) {
         try {
             text = Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
-            return Map.of();
+            return new HashMap<>();
         }
         int end = text.lastIndexOf(CRC);
         if (end < 0 || !text.startsWith(HEADER) || !text.substring(end).equals(crcLine(text.substring(0, end)))) {

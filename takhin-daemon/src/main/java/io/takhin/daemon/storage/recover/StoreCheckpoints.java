@@ -2,14 +2,18 @@ package io.takhin.daemon.storage.recover;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.storage.verify.CorruptLogException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Set;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,17 +24,18 @@ public final class StoreCheckpoints {
 
     private final Path directory;
     private final Path cleanMarker;
-    private final OffsetCheckpoint recoveryPoints;
-    private final OffsetCheckpoint startOffsets;
+    private final StoredOffsets recoveryPoints;
+    private final StoredOffsets startOffsets;
     private boolean clean;
-    private Map<PartitionId, Long> lastRecoveryPoints = Map.of();
-    private Map<PartitionId, Long> lastStartOffsets = Map.of();
+
+    /** The partitions that may have offsets although their logs are gone. */
+    private final Set<PartitionId> removed = new HashSet<>();
 
     public StoreCheckpoints(Path directory) {
         this.directory = directory;
         this.cleanMarker = directory.resolve(".clean");
-        this.recoveryPoints = new OffsetCheckpoint(directory.resolve("recovery-points"));
-        this.startOffsets = new OffsetCheckpoint(directory.resolve("start-offsets"));
+        this.recoveryPoints = new StoredOffsets(directory.resolve("recovery-points"));
+        this.startOffsets = new StoredOffsets(directory.resolve("start-offsets"));
     }
 
     /** Reads the state that the last run left and deletes the marker. */
@@ -38,12 +43,13 @@ public final class StoreCheckpoints {
         DurableFiles.createDirectories(directory);
         clean = Files.deleteIfExists(cleanMarker);
         DurableFiles.syncDirectory(directory);
-        lastStartOffsets = startOffsets.read();
+        startOffsets.read();
         try {
-            lastRecoveryPoints = recoveryPoints.read();
+            recoveryPoints.read();
         } catch (CorruptLogException e) {
             clean = false;
             LOG.atWarn().setCause(e).log("The recovery points can't be read: all segments of all logs are checked");
+            recoveryPoints.discard();
         }
     }
 
@@ -52,71 +58,78 @@ public final class StoreCheckpoints {
      * their logs are created again if they are needed, and would then seem to have lost flushed records.
      */
     public synchronized void retain(Map<PartitionId, Long> endOffsets) throws IOException {
-        var points = new HashMap<>(lastRecoveryPoints);
-        var starts = new HashMap<>(lastStartOffsets);
-        points.keySet().retainAll(endOffsets.keySet());
-        starts.keySet().retainAll(endOffsets.keySet());
-        points.replaceAll((partition, point) -> Math.min(point, endOffsets.getOrDefault(partition, point)));
-        checkpoint(points, starts);
+        var points = new HashMap<PartitionId, Long>();
+        var starts = new HashMap<PartitionId, Long>();
+        for (var id : recoveryPoints.partitions()) {
+            long limit = endOffsets.getOrDefault(id, 0L);
+            if (limit < recoveryPoints.get(id)) {
+                points.put(id, limit);
+            }
+        }
+        for (var id : startOffsets.partitions()) {
+            if (!endOffsets.containsKey(id)) {
+                starts.put(id, 0L);
+            }
+        }
+        set(points, starts);
     }
 
     /** The state that the last run left for a partition. */
     public synchronized LastShutdown lastRun(PartitionId partition) {
-        return new LastShutdown(
-                clean, lastStartOffsets.getOrDefault(partition, 0L), lastRecoveryPoints.getOrDefault(partition, 0L));
+        return new LastShutdown(clean, startOffsets.get(partition), recoveryPoints.get(partition));
+    }
+
+    /** Lets the next {@link #update} remove the offsets of a partition, unless it has a log again by then. */
+    public synchronized void removed(PartitionId partition) {
+        removed.add(partition);
+    }
+
+    /** Calls {@link #removed} for each partition with offsets that does not pass a test. */
+    public synchronized void removedUnless(Predicate<PartitionId> exists) {
+        Stream.concat(recoveryPoints.partitions().stream(), startOffsets.partitions().stream())
+                .filter(exists.negate())
+                .forEach(removed::add);
     }
 
     /**
-     * Sets the offsets of the open logs, and writes the files whose contents have changed.
+     * Sets the offsets of the open logs, and writes those that have changed.
      *
-     * @param exists whether another partition keeps its offsets
+     * @param exists whether a partition that was {@link #removed} keeps its offsets
      */
     public synchronized void update(
             Map<PartitionId, Long> points, Map<PartitionId, Long> starts, Predicate<PartitionId> exists)
             throws IOException {
-        checkpoint(updated(lastRecoveryPoints, points, exists), updated(lastStartOffsets, starts, exists));
-    }
-
-    /** Returns the same map if nothing changes. An offset of 0 is not stored. */
-    private static Map<PartitionId, Long> updated(
-            Map<PartitionId, Long> last, Map<PartitionId, Long> ofOpen, Predicate<PartitionId> exists) {
-        Predicate<PartitionId> kept = id -> ofOpen.containsKey(id) || exists.test(id);
-        if (ofOpen.entrySet().stream().allMatch(each -> each.getValue().equals(last.getOrDefault(each.getKey(), 0L)))
-                && last.keySet().stream().allMatch(kept)) {
-            return last;
+        var allPoints = new HashMap<>(points);
+        var allStarts = new HashMap<>(starts);
+        // A log that was removed after the caller has read its offsets must stay a candidate.
+        var settled = removed.stream().filter(id -> !points.containsKey(id)).toList();
+        for (var id : settled) {
+            if (!exists.test(id)) {
+                allPoints.put(id, 0L);
+                allStarts.put(id, 0L);
+            }
         }
-        var next = new HashMap<>(last);
-        next.keySet().removeIf(kept.negate());
-        next.putAll(ofOpen);
-        next.values().removeIf(offset -> offset == 0);
-        return next;
+        set(allPoints, allStarts);
+        settled.forEach(removed::remove);
     }
 
-    private void checkpoint(Map<PartitionId, Long> newRecoveryPoints, Map<PartitionId, Long> newStartOffsets)
-            throws IOException {
+    private void set(Map<PartitionId, Long> points, Map<PartitionId, Long> starts) throws IOException {
         // Start offsets first: a recovery point that is too low is harmless, but trimmed records must not reappear.
-        if (!newStartOffsets.equals(lastStartOffsets)) {
-            startOffsets.write(newStartOffsets);
-            lastStartOffsets = newStartOffsets;
-        }
-        if (!newRecoveryPoints.equals(lastRecoveryPoints)) {
-            recoveryPoints.write(newRecoveryPoints);
-            lastRecoveryPoints = newRecoveryPoints;
-        }
+        startOffsets.set(starts);
+        recoveryPoints.set(points);
     }
 
     /** Lowers the recovery point on disk to {@code offset} if it is higher. */
     public synchronized void lowerRecoveryPoint(PartitionId partition, long offset) throws IOException {
-        if (lastRecoveryPoints.getOrDefault(partition, 0L) > offset) {
-            var lowered = new HashMap<>(lastRecoveryPoints);
-            lowered.put(partition, offset);
-            recoveryPoints.write(lowered);
-            lastRecoveryPoints = lowered;
+        if (recoveryPoints.get(partition) > offset) {
+            recoveryPoints.set(Map.of(partition, offset));
         }
     }
 
     /** Creates the marker of a clean shutdown. All logs must be flushed and closed. */
     public synchronized void markClean() throws IOException {
+        startOffsets.merge();
+        recoveryPoints.merge();
         try {
             Files.createFile(cleanMarker);
         } catch (FileAlreadyExistsException e) {

@@ -20,6 +20,10 @@ public final class BatchScanner {
     /** A short scan takes about this many reads, so that it allocates and reads little more than it needs. */
     private static final int WINDOWS_PER_SCAN = 4;
 
+    /** For scans that precede reads. The JDK would read a buffer on the heap through one like this, and copy it. */
+    private static final ThreadLocal<ByteBuffer> THREAD_WINDOW =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(WINDOW_BYTES / 2));
+
     private final FileChannel channel;
     private final long end;
     private final Rules rules;
@@ -40,7 +44,8 @@ public final class BatchScanner {
      * @param end end of the batches in the file, in bytes
      * @param rules constraints on the log's batches
      * @param verified whether the checksum of the batch at a position is known to match
-     * @param expectedBytes about how much will be scanned; affects only the size of the reads
+     * @param expectedBytes about how much will be scanned, {@link Long#MAX_VALUE} for all. A scanner with a limit uses
+     *     a buffer of the calling thread, so it must not be used once that thread has created another one
      */
     BatchScanner(FileChannel channel, long end, Rules rules, LongPredicate verified, long expectedBytes) {
         this.channel = channel;
@@ -48,7 +53,9 @@ public final class BatchScanner {
         this.rules = rules;
         this.verified = verified;
         int windowBytes = Math.clamp(expectedBytes / WINDOWS_PER_SCAN, SMALL_WINDOW_BYTES, WINDOW_BYTES);
-        this.window = ByteBuffer.allocate((int) Math.min(windowBytes, Math.max(end, BatchFormat.RECORDS)));
+        this.window = expectedBytes == Long.MAX_VALUE || Thread.currentThread().isVirtual()
+                ? ByteBuffer.allocate((int) Math.min(windowBytes, Math.max(end, BatchFormat.RECORDS)))
+                : THREAD_WINDOW.get().slice(0, Math.min(windowBytes, WINDOW_BYTES / 2));
         this.window.limit(0);
     }
 
@@ -171,7 +178,7 @@ public final class BatchScanner {
             }
             int at = (int) (position - windowStart);
             int count = (int) Math.min(window.limit() - at, to - position);
-            crc.update(window.array(), at, count);
+            crc.update(window.slice(at, count));
             position += count;
         }
         return (int) crc.getValue();

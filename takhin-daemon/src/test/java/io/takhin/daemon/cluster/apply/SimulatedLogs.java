@@ -86,6 +86,11 @@ public final class SimulatedLogs implements ReplicaStore {
     }
 
     @Override
+    public Collection<PartitionId> openPartitions() {
+        return List.copyOf(open.keySet());
+    }
+
+    @Override
     public Map<PartitionId, Exception> flush(Collection<PartitionId> partitions) {
         var failed = new LinkedHashMap<PartitionId, Exception>();
         for (var partition : partitions) {

@@ -1,14 +1,23 @@
 package io.takhin.daemon.core.replica;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataGroupImageTest {
 
@@ -41,5 +50,55 @@ class DataGroupImageTest {
         assertEquals(5, none.producerBytes());
         assertEquals(4 << 10, both.at(FeatureLevel.OLDEST).producerBytes());
         assertEquals(0, both.without(TOPIC.id()).producerBytes());
+    }
+
+    @Test
+    void encodesOnlyTheTopicsThatHaveChangedForASnapshot() {
+        // Given
+        var other = new TopicState(new TopicId(3, 4), "other", List.of(0), 1, new TreeMap<>(), 5, null);
+        var image = DataGroupImage.empty(0)
+                .at(FeatureLevel.NEWEST)
+                .with(TOPIC, 1)
+                .with(other, 1)
+                .with(TOPIC.partition(0), with(1L))
+                .with(other.partition(0), with(1L));
+
+        // When
+        var changed = image.with(other.partition(0), with(2L));
+
+        // Then
+        assertSame(pages(image, TOPIC), pages(changed, TOPIC));
+        assertEquals(changed, DataSnapshot.of(changed, Set.of()).image());
+    }
+
+    private static List<byte[]> pages(DataGroupImage image, TopicState topic) {
+        var packed = Objects.requireNonNull(DataSnapshot.of(image, Set.of()).packed());
+        return Objects.requireNonNull(packed.get(topic.id().toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.OLDEST, FeatureLevel.NEWEST})
+    void restoresEveryKindOfPartitionFromASnapshot(int level) {
+        // Given
+        var topic = new TopicState(TOPIC.id(), "many", Collections.nCopies(5000, 0), 1, new TreeMap<>(), 5, null);
+        var image = DataGroupImage.empty(0).at(level).with(topic, 1);
+        for (int n = 4; n < topic.partitionCount(); n++) {
+            image = image.with(topic.partition(n), new PartitionState(n, Long.MAX_VALUE - n, Producers.NONE));
+        }
+        image = image.with(topic.partition(1), with(7L))
+                .with(topic.partition(2), with(7L).released(true))
+                .with(topic.partition(3), with(LongStream.range(0, 300).boxed().toArray(Long[]::new)));
+        var incomplete = Set.of(topic.partition(0), topic.partition(1), topic.partition(3));
+
+        // When
+        var body = RecordJson.toBytes(DataSnapshot.of(image, incomplete));
+        var read = RecordJson.read(body, DataSnapshot.class, RecordJson.Unknown.REFUSE);
+
+        // Then
+        assertEquals(image, read.image());
+        assertEquals(image.producerBytes(), read.image().producerBytes());
+        assertEquals(incomplete, read.incomplete());
+        assertArrayEquals(body, RecordJson.toBytes(DataSnapshot.of(read.image(), incomplete)));
+        assertEquals(level == FeatureLevel.NEWEST, body.length < 30 * topic.partitionCount());
     }
 }
