@@ -337,7 +337,9 @@ class EndlessStateIT {
     private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests, int count)
             throws IOException {
         int inFlight = 20;
-        try (var client = new RawClient(cluster.ports(1).kafka())) {
+        var socket = new Socket(InetAddress.getLoopbackAddress(), cluster.ports(1).kafka());
+        try (var client = new RawClient(socket)) {
+            socket.setSoTimeout(60_000);
             for (int n = 0; n < count; n++) {
                 var request = requests.apply(n);
                 client.send(request, n);
