@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A frame of Kafka's protocol (length as i32, then that many bytes) while it is received and handled. Its buffer grows
- * with the received data, to at most four times its size. Kafka's own class allocates the declared length at once. So
+ * with the received data, to at most four times its size; the connection's previous frame counts as received. Kafka's own class allocates the declared length at once. So
  * does this one for a large request, after its first bytes and from a pool of its own, outside the heap.
  */
 final class IncomingFrame extends NetworkReceive {
@@ -31,7 +31,11 @@ final class IncomingFrame extends NetworkReceive {
 
     private static final VarHandle RECEIVE = receive();
 
+    /** An earlier frame counts up to this size, so that a usual produce request needs only one buffer. */
+    private static final int CREDIT_BYTES_MAX = 256 << 10;
+
     private final int bytesMax;
+    private final int firstBytes;
     private final RequestMemory.Share memory;
     private final BooleanSupplier staysOpen;
     private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
@@ -45,12 +49,14 @@ final class IncomingFrame extends NetworkReceive {
     /**
      * Receives the next frame of a connection.
      *
+     * @param previousBytes the size of the connection's previous frame, 0 without one
      * @param staysOpen called when the client has closed its sending half between two frames: whether the connection
      *     stays open for pending responses
      */
-    IncomingFrame(String connection, int bytesMax, RequestMemory.Share memory, BooleanSupplier staysOpen) {
+    IncomingFrame(String connection, int bytesMax, int previousBytes, RequestMemory.Share memory, BooleanSupplier staysOpen) {
         super(connection);
         this.bytesMax = bytesMax;
+        this.firstBytes = Math.max(FIRST_BYTES, GROWTH * Math.min(previousBytes, CREDIT_BYTES_MAX));
         this.memory = memory;
         this.staysOpen = staysOpen;
     }
@@ -135,7 +141,8 @@ final class IncomingFrame extends NetworkReceive {
             return true;
         }
         boolean isLarge = now != null && bytes > BatchFormat.LARGE_BYTES;
-        int size = isLarge ? bytes : Math.min(bytes, now == null ? FIRST_BYTES : now.capacity() * GROWTH);
+        boolean isWhole = isLarge || bytes <= firstBytes;
+        int size = isWhole ? bytes : Math.min(bytes, now == null ? FIRST_BYTES : now.capacity() * GROWTH);
         starved = !(isLarge ? memory.tryAddLarge(size) : memory.tryAdd(size));
         if (starved) {
             return false;

@@ -36,7 +36,7 @@ class ExchangeTest {
                 parsed,
                 true,
                 false,
-                new IncomingFrame("c", 100, share, () -> false),
+                new IncomingFrame("c", 100, 0, share, () -> false),
                 0);
     }
 
