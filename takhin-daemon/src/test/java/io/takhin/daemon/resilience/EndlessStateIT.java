@@ -337,7 +337,8 @@ class EndlessStateIT {
     private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests, int count)
             throws IOException {
         int inFlight = 20;
-        var socket = new Socket(InetAddress.getLoopbackAddress(), cluster.ports(1).kafka());
+        var socket =
+                new Socket(InetAddress.getLoopbackAddress(), cluster.ports(1).kafka());
         try (var client = new RawClient(socket)) {
             socket.setSoTimeout(60_000);
             for (int n = 0; n < count; n++) {

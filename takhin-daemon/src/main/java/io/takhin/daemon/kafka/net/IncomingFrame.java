@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A frame of Kafka's protocol (length as i32, then that many bytes) while it is received and handled. Its buffer grows
- * with the received data, to at most four times its size; the connection's previous frame counts as received. Kafka's own class allocates the declared length at once. So
- * does this one for a large request, after its first bytes and from a pool of its own, outside the heap.
+ * with the received data, to at most four times its size; the connection's previous frame counts as received. Kafka's
+ * own class allocates the declared length at once. So does this one for a large request, after its first bytes and from
+ * a pool of its own, outside the heap.
  */
 final class IncomingFrame extends NetworkReceive {
 
@@ -53,7 +54,8 @@ final class IncomingFrame extends NetworkReceive {
      * @param staysOpen called when the client has closed its sending half between two frames: whether the connection
      *     stays open for pending responses
      */
-    IncomingFrame(String connection, int bytesMax, int previousBytes, RequestMemory.Share memory, BooleanSupplier staysOpen) {
+    IncomingFrame(
+            String connection, int bytesMax, int previousBytes, RequestMemory.Share memory, BooleanSupplier staysOpen) {
         super(connection);
         this.bytesMax = bytesMax;
         this.firstBytes = Math.max(FIRST_BYTES, GROWTH * Math.min(previousBytes, CREDIT_BYTES_MAX));
