@@ -70,6 +70,15 @@ final class PeerRequests {
         return server.installSnapshot(withoutKnown(request));
     }
 
+    /** Called when the connection on which an append request arrived was closed. */
+    void disconnected(RaftRpcRequestProto append) {
+        try {
+            Votes.disconnected(division(append), RaftPeerId.valueOf(append.getRequestorId()));
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("The Raft group of a closed connection does not run");
+        }
+    }
+
     /** Handles a request for a vote. */
     RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         var division = division(request.getServerRequest());

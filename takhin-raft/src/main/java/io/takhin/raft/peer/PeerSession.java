@@ -10,6 +10,7 @@ import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
@@ -20,6 +21,7 @@ import org.apache.ratis.server.raftlog.segmented.LogWriting;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,9 @@ final class PeerSession implements AutoCloseable {
     private final PeerTimer watch;
     private final ClosedConnectionLog log;
     private final InetAddress address;
+
+    /** The header of the first append request: a leader has its own connections for each Raft group. */
+    private @Nullable RaftRpcRequestProto appender;
 
     PeerSession(SocketChannel socket, PeerPort port, PeerPort.Service service, ClosedConnectionLog log) {
         this.socket = socket;
@@ -68,6 +73,9 @@ final class PeerSession implements AutoCloseable {
                 }
             } finally {
                 watch.gate().disconnected(channel.caller());
+                if (appender != null) {
+                    port.requests().disconnected(appender);
+                }
             }
         } catch (NewcomerException e) {
             serve(e.connection());
@@ -117,6 +125,11 @@ final class PeerSession implements AutoCloseable {
             case APPEND -> {
                 var request = frame.message(AppendEntriesRequestProto.parser());
                 caller.check(request.getServerRequest());
+                if (appender == null) {
+                    // Copied, because a parsed message refers to its whole frame.
+                    appender = RaftRpcRequestProto.parseFrom(
+                            request.getServerRequest().toByteArray());
+                }
                 if (request.getEntriesCount() == 0) {
                     handleSeparately(
                             channel, frame, () -> port.requests().server().appendEntriesAsync(request));

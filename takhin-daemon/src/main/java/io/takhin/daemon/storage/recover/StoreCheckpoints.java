@@ -2,16 +2,15 @@ package io.takhin.daemon.storage.recover;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.storage.verify.CorruptLogException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.Set;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

@@ -1,8 +1,13 @@
 package org.apache.ratis.server.impl;
 
+import org.apache.ratis.protocol.RaftPeerId;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.TimeDuration;
@@ -13,7 +18,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces Ratis's class of this name: the election timer of a follower (Raft §5.2), on a thread of its own. It differs
- * in how it treats members without a vote, which Ratis calls listeners.
+ * in when it expires, and in how it treats members without a vote, which Ratis calls listeners.
+ *
+ * <p>Ratis looks for requests once in each timeout, so it notices a failure after up to two of them. This timer runs
+ * from the last request. It is shortest when the leader's connection was closed, which is how the end of a process
+ * appears. It never expires before the minimum election timeout, on which the leader's lease relies.
  *
  * <p>Ratis 3.3.0 assigns that role only when a server starts. A member that joins as a listener or loses its vote later
  * therefore becomes a candidate when the leader fails, finds that it is not a voter, and shuts down. A server that did
@@ -30,6 +39,15 @@ import org.slf4j.LoggerFactory;
 final class FollowerState extends Daemon {
 
     private static final Logger LOG = LoggerFactory.getLogger(FollowerState.class);
+
+    /**
+     * When the first follower starts an election after the leader has disconnected, in minimum election timeouts. The
+     * others refuse their votes until one has passed for them too.
+     */
+    private static final double FIRST_TURN = 1.05;
+
+    /** The interval to the next follower's election, in the same unit. */
+    private static final double TURN = 0.15;
 
     /** The events that restart the timer. It does not expire between the start and the completion of a request. */
     enum UpdateType {
@@ -49,6 +67,7 @@ final class FollowerState extends Daemon {
 
     private final RaftServerImpl server;
     private final AtomicInteger requestsInProgress = new AtomicInteger();
+    private final Semaphore wakeups = new Semaphore(0);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** A leader that has lost its majority starts no election before this time. */
@@ -56,6 +75,13 @@ final class FollowerState extends Daemon {
 
     private volatile Timestamp lastContact = Timestamp.currentTime();
     private volatile Timestamp lastLeaderContact = lastContact;
+
+    /** The timer runs from this time if it is later than the last contact. */
+    private volatile Timestamp restarted = lastContact;
+
+    /** Whether a connection of the leader was closed, and no request has started since. */
+    private volatile boolean disconnected;
+
     private volatile boolean cancelled;
 
     /** Creates the timer of a server that has just become a follower or listener for this reason. */
@@ -76,7 +102,17 @@ final class FollowerState extends Daemon {
         if (event != UpdateType.REQUEST_VOTE) {
             lastLeaderContact = now;
         }
+        if (event.requests > 0) {
+            disconnected = false;
+        }
         requestsInProgress.addAndGet(event.requests);
+    }
+
+    /** Called when a connection on which the leader sent requests was closed. */
+    void leaderDisconnected() {
+        disconnected = true;
+        restarted = Timestamp.currentTime();
+        wakeups.release();
     }
 
     Timestamp getLastRpcTime() {
@@ -103,18 +139,46 @@ final class FollowerState extends Daemon {
     public void run() {
         try {
             while (isFollowing()) {
-                var timeout = server.getRandomElectionTimeout();
-                // If this process was paused, the leader's requests may be waiting in the sockets.
-                boolean paused = timeout.sleep().compareTo(server.getSleepDeviationThreshold()) > 0;
-                if (!paused && isFollowing()) {
-                    check(timeout);
-                }
+                awaitTimeout();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             ended.complete(null);
         }
+    }
+
+    /** Waits until the timer would expire without a further event, and starts an election if there was none. */
+    private void awaitTimeout() throws InterruptedException {
+        var leader = server.getInfo().getLeaderId();
+        var contact = leader == null ? lastContact : lastLeaderContact;
+        var timeout = leader == null ? server.getRandomElectionTimeout() : timeoutFor(leader);
+        var due = Timestamp.latest(contact, restarted).addTime(timeout);
+        if (wakeups.tryAcquire(-due.elapsedTime().toLong(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS)) {
+            return;
+        }
+        if (due.elapsedTime().compareTo(server.getSleepDeviationThreshold()) > 0) {
+            // This process was paused, so the leader's requests may be waiting in the sockets.
+            restarted = Timestamp.currentTime();
+        } else if (contact.equals(leader == null ? lastContact : lastLeaderContact)) {
+            check(timeout);
+            restarted = Timestamp.currentTime();
+        }
+    }
+
+    private TimeDuration timeoutFor(RaftPeerId leader) {
+        var shortest = server.properties().minRpcTimeout();
+        if (!disconnected) {
+            // The leader may only be slow, and an election would add to the load.
+            return shortest.multiply(ThreadLocalRandom.current().nextDouble(2, 2.5));
+        }
+        // All followers notice the end of a process at the same time. Taking turns avoids a split vote.
+        long before = server.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .filter(id -> !id.equals(leader)
+                        && id.toString().compareTo(server.getId().toString()) < 0)
+                .count();
+        return shortest.multiply(Math.min(2, FIRST_TURN + before * TURN));
     }
 
     private void check(TimeDuration timeout) {

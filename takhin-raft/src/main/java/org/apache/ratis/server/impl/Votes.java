@@ -24,6 +24,14 @@ public final class Votes {
                 : Optional.empty();
     }
 
+    /** Shortens a follower's election timeout if a closed connection was its leader's. */
+    public static void disconnected(RaftServer.Division division, RaftPeerId peer) {
+        var server = (RaftServerImpl) division;
+        if (peer.equals(server.getInfo().getLeaderId())) {
+            server.getRole().getFollowerState().ifPresent(FollowerState::leaderDisconnected);
+        }
+    }
+
     /** How long the server has had no leader, in ms; 0 if it has one. */
     public static long leaderlessMs(RaftServer.Division division) {
         return ((RaftServerImpl) division).getState().getLastLeaderElapsedTimeMs();

@@ -94,6 +94,33 @@ class FollowerStateTest {
         }
     }
 
+    @Test
+    void keepsADisconnectedLeaderForAsLongAsItsLeaseMayLast() throws Exception {
+        try (var server = SingleServer.create(
+                directory, RaftGroup.valueOf(GROUP, SingleServer.PEER, VOTER), new BaseStateMachine())) {
+            // Given
+            server.start();
+            var division = server.getDivision(GROUP);
+            long start = System.nanoTime();
+            server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(fromVoter())
+                    .setLeaderTerm(1)
+                    .setLeaderCommit(-1)
+                    .build());
+
+            // When
+            Votes.disconnected(division, VOTER.getId());
+            while (division.getInfo().getLeaderId() != null && System.nanoTime() - start < AWAIT_TIMEOUT_NANOS) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            }
+            long keptMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+
+            // Then
+            assertNull(division.getInfo().getLeaderId());
+            assertTrue(keptMs >= division.properties().minRpcTimeoutMs(), keptMs + " ms");
+        }
+    }
+
     private static RaftRpcRequestProto.Builder fromVoter() {
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(VOTER.getId().toByteString())
