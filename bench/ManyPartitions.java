@@ -68,7 +68,7 @@ public final class ManyPartitions {
             case "gap" -> {
                 try (var producer = producer(config)) {
                     producer.send(record("warm", 0)).get();
-                    int leader = producer.partitionsFor("warm").stream().filter(each -> each.partition() == 0).findFirst().orElseThrow().leader().id();
+                    int leader = producer.partitionsFor("warm").stream().filter(info -> info.partition() == 0).findFirst().orElseThrow().leader().id();
                     long startNanos = System.nanoTime();
                     ProcessHandle.of(Long.parseLong(args[2 + leader])).orElseThrow().destroyForcibly();
                     producer.send(record("warm", 0)).get();

@@ -4,6 +4,7 @@
 #   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
 # Cases: large-1k large-100      acks=all, idempotent, batches of 64 KiB, records of 1 KiB and 100 B
 #        default-1k default-100  the same with batches of 16 KiB, the default of Kafka's producer
+#        producers               large-1k from four producers. A producer has at most five requests in flight to each leader
 #        zstd                    large-1k, compressed
 #        synced-1k               large-1k, but Kafka also flushes each batch (flush.messages=1)
 #        transactions            large-1k with a commit every 100 ms, by Kafka's load tool, whose own start counts
@@ -36,7 +37,7 @@ while getopts r:m:p:n:b: option; do
   esac
 done
 shift $((OPTIND - 1))
-all=(large-1k large-100 default-1k default-100 zstd synced-1k transactions consume fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
+all=(large-1k large-100 default-1k default-100 producers zstd synced-1k transactions consume fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
 cases=("$@")
 ((${#cases[@]})) || cases=("${all[@]}")
 for case in "${cases[@]}"; do [[ " ${all[*]} " == *" $case "* ]] || die "unknown case $case"; done
@@ -48,6 +49,7 @@ compile Acknowledged
 compile EndToEnd
 # Lines of random text, which zstd reduces to three quarters.
 head -c $((mib * 786432)) /dev/urandom | base64 -w 1024 >"$bench_dir/1k"
+[[ ${cases[*]} != *producers* ]] || split -n l/4 "$bench_dir/1k" "$bench_dir/quarter-"
 [[ ${cases[*]} != *-100* ]] || head -c $((mib * 786432)) /dev/urandom | base64 -w 100 >"$bench_dir/100"
 
 # topics SIDE OPTION...: uses Kafka's tool for both sides.
@@ -76,7 +78,7 @@ start_both() {
 # The next three functions take SIDE and CASE, which is also the name of the topic. kcat fails if a record is not acknowledged.
 write() {
   local -n bootstrap=$1_bootstrap
-  local records=1k batch=65536 codec=none
+  local records=${records:-1k} batch=65536 codec=none
   [[ $2 != *-100 ]] || records=100
   [[ $2 != default-* ]] || batch=16384
   [[ $2 != zstd ]] || codec=zstd
@@ -88,6 +90,15 @@ read_from() { # SIDE CASE OFFSET
   local -n bootstrap=$1_bootstrap
   # Without the large queue, kcat pauses for a second whenever it is full.
   timeout 600 kcat -C -b "$bootstrap" -t "$2" -o "$3" -c $((mib * 1024)) -q -f '' -X queued.max.messages.kbytes=1048576 -X queued.min.messages=1000000
+}
+
+write_quarters() {
+  local quarter writer writers=()
+  for quarter in "$bench_dir"/quarter-*; do
+    records=${quarter##*/} write "$@" &
+    writers+=($!)
+  done
+  for writer in "${writers[@]}"; do wait "$writer"; done
 }
 
 fan_out() {
@@ -131,6 +142,7 @@ measure() {
     trickle) share_of_core "$1" acknowledge "$1" "$2" 1500 100 200 ;;
     idle) share_of_core "$1" sleep 10 ;;
     transactions) produce "$1" "$2" 1024 "$mib" batch.size=65536 linger.ms=5 --transaction-duration-ms 100 | awk '{print $2, $1, $4}' ;;
+    producers) timed "$1" write_quarters "$1" "$2" ;;
     consume) timed "$1" read_from "$1" "$2" beginning ;;
     fan-out)
       for _ in 1 2 3; do
