@@ -8,6 +8,7 @@ import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.Subscription;
@@ -16,8 +17,11 @@ import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -39,6 +43,15 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     private final Clock clock;
     private final RetentionLimit retention;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+
+    /** The data groups whose topics matched the metadata in the last run of {@link #reconcile}, which owns this. */
+    private Map<Integer, Reconciled> reconciled = Map.of();
+
+    private record Reconciled(long metadataIndex, DataGroupImage image) {
+        boolean covers(Reconciled later) {
+            return metadataIndex == later.metadataIndex && image.hasTopicsOf(later.image);
+        }
+    }
 
     MaintenanceTasks(
             RaftOptions options,
@@ -74,15 +87,15 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 "recover replicas",
                 () -> each(groups.data().stream(), ReplicaMaintenance::recover));
         onChange("open and remove replicas", hosting);
-        every(Duration.ofSeconds(1), "place topics", () -> onEachLed(placement::reconcile));
+        every(Duration.ofSeconds(1), "place topics", this::reconcile);
         every(
                 options.tuning().snapshotInterval(),
                 "take snapshots",
                 () -> groups.all()
                         .filter(this::isWorthASnapshot)
                         .forEach(group -> group.states().snapshot()));
-        every(options.tuning().retentionInterval(), "retention", () -> onEachLed(this::retain));
-        every(options.tuning().retentionInterval(), "forget producers", () -> onEachLed(this::forget));
+        scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
+        scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);
         every(Duration.ofMillis(500), "evict producers", this::evict);
     }
 
@@ -102,6 +115,20 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         threads.every(interval, new SerialTask(what, task, threads.work())::start);
     }
 
+    /**
+     * Runs a task that looks at all partitions of the data groups that this node leads; less often if there are many.
+     */
+    private void scanEvery(Duration interval, String what, Consumer<DataGroupMember> scan) {
+        var scannedNanos = new AtomicLong(groups.time().nanoTime());
+        every(interval, what, () -> {
+            long now = groups.time().nanoTime();
+            if (PartitionScans.mayRepeat(groups.image().partitionCount(), now - scannedNanos.get())) {
+                scannedNanos.set(now);
+                onEachLed(scan);
+            }
+        });
+    }
+
     private static void each(Stream<? extends RaftReplica> replicas, Consumer<ReplicaMaintenance> task) {
         replicas.map(RaftReplica::maintenance).forEach(task);
     }
@@ -114,6 +141,21 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     private void onEachLed(Consumer<DataGroupMember> task) {
         groups.data().stream().filter(RaftReplica::leads).forEach(task);
+    }
+
+    /** Comparing all topics is skipped while neither side changes. */
+    private void reconcile() {
+        var matching = new HashMap<Integer, Reconciled>();
+        onEachLed(group -> {
+            var now = new Reconciled(
+                    groups.metadata().machine().newest().index(),
+                    group.machine().image());
+            var last = reconciled.get(group.number());
+            if ((last != null && last.covers(now)) || placement.reconcile(group)) {
+                matching.put(group.number(), now);
+            }
+        });
+        reconciled = matching;
     }
 
     private void retain(DataGroupMember group) {

@@ -84,8 +84,12 @@ public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, St
                         .thenApply(_ -> Outcome.done(true))));
     }
 
-    /** Proposes missing or superfluous topics to a group that this node leads, according to this node's metadata. */
-    public void reconcile(DataGroupMember group) {
+    /**
+     * Proposes missing or superfluous topics to a group that this node leads, according to this node's metadata.
+     *
+     * @return whether there were none
+     */
+    public boolean reconcile(DataGroupMember group) {
         var metadata = groups.metadata().machine().newest();
         var commands = TopicUpdates.missing(
                 metadata.image(), metadata.index(), group.machine().image(), version);
@@ -94,5 +98,6 @@ public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, St
         commands.forEach(command -> {
             var _ = group.client().command(DataGroup.toBytes(command), TIMEOUT);
         });
+        return commands.isEmpty();
     }
 }
