@@ -47,9 +47,9 @@ public record RaftConfig(
         DataSize copyBytesPerSecond,
 
         @Setting(value = "600ms", min = "600ms", max = "30s")
-        @Doc("How long a follower waits for its leader before it starts an election; the actual time is random, up to"
-                + " twice this. Raise it on all nodes if overloaded machines cause elections. A failed leader is then"
-                + " replaced that much later.")
+        @Doc("How long a follower waits for a leader that has closed its connection before it starts an election. For"
+                + " one that is only silent it waits 2 to 2.5 times as long. Raise it on all nodes if overloaded"
+                + " machines cause elections. A failed leader is then replaced that much later.")
         Duration electionTimeout) {
 
     /** Copies the list. */

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.impl;
 
-import org.apache.ratis.protocol.RaftPeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -8,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.TimeDuration;
