@@ -244,13 +244,18 @@ public final class PlacementPlanner {
 
     /**
      * Chooses the data groups for new partitions: those with their replication factor that have a majority of reachable
-     * nodes and are not waiting to get other replicas, and if possible have all of theirs. If there is none, data
-     * groups are added. For a replication factor other than the default they are also added while there are fewer than
-     * nodes. No more are added than the partitions can fill. Only for a cluster with placements.
+     * nodes and are not waiting to get other replicas, and if possible have all of theirs. While the cluster does not
+     * balance, those in fewer racks than possible are left out. If there is none, data groups are added. For a
+     * replication factor other than the default they are also added while there are fewer than nodes. No more are added
+     * than the partitions can fill. Only for a cluster with placements.
      */
     public Outcome<DataGroupChoice> groupsFor(int replicationFactor, int partitions) {
+        var placer = view.placer();
+        int racksMin = racksMin(placer, replicationFactor);
         var serving = view.withReplicas(replicationFactor).stream()
                 .filter(this::takesPartitions)
+                .filter(group -> placer.racks(group.nodes())
+                        >= Math.min(racksMin, group.nodes().size()))
                 .toList();
         var fullyReplicated = serving.stream()
                 .filter(group -> view.state(group).members().size() >= replicationFactor)
@@ -278,6 +283,18 @@ public final class PlacementPlanner {
         var existing = usable.stream().map(DataGroupPlacement::group);
         return Outcome.done(new DataGroupChoice(
                 (added.isEmpty() ? existing : existing.limit(partitions - added.size())).toList(), added));
+    }
+
+    /**
+     * The number of racks that a data group needs to get new partitions: as many as an added one would have. It is 0 if
+     * none can be added, or if the cluster balances, which distributes each group over the racks anyway.
+     */
+    private int racksMin(Placer placer, int replicas) {
+        if (view.balances() || view.room(view.placed) <= 0) {
+            return 0;
+        }
+        var nodes = placer.choose(replicas);
+        return nodes.size() < replicas ? 0 : placer.racks(nodes);
     }
 
     private boolean takesPartitions(DataGroupPlacement group) {

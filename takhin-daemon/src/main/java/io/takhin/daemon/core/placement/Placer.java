@@ -336,7 +336,8 @@ final class Placer {
         return node == null || node.rack().isEmpty() ? "of node " + id : node.rack();
     }
 
-    private int racks(List<Integer> some) {
+    /** The number of different racks of some nodes. */
+    int racks(List<Integer> some) {
         return (int) some.stream().map(this::rack).distinct().count();
     }
 

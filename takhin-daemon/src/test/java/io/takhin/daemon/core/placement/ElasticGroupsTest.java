@@ -50,6 +50,7 @@ class ElasticGroupsTest {
     private final Map<PartitionId, Load> loads = new HashMap<>();
     private final Map<Integer, Integer> terms = new HashMap<>();
     private final Set<Integer> down = new HashSet<>();
+    private final Map<Integer, String> racks = new HashMap<>();
     private MetadataImage image = MetadataImage.EMPTY;
     private int topics;
 
@@ -90,6 +91,25 @@ class ElasticGroupsTest {
         var topic = create("orders", 10, 3);
 
         assertFalse(image.topic(topic).orElseThrow().groups().contains(recovered.group()));
+    }
+
+    @ParameterizedTest(name = "{0} of 5 partitions")
+    @ValueSource(ints = {1, 5})
+    void newPartitionsAvoidDataGroupsThatWereReassignedToOneRack(int reassigned) {
+        racks.putAll(Map.of(1, "a", 2, "a", 3, "a", 4, "b", 5, "c"));
+        settle();
+        var local = create("local", 5, 3);
+        decide(new MetadataCommand.RequestMoves(IntStream.range(0, reassigned)
+                .mapToObj(n -> RequestedMove.of(new PartitionId(local, n), ReplicaTarget.on(List.of(1, 2, 3))))
+                .toList()));
+        carryOut();
+
+        var topic = create("orders", 10, 3);
+
+        for (int n = 0; n < 10; n++) {
+            var nodes = group(topic, n).nodes();
+            assertEquals(3, nodes.stream().map(racks::get).distinct().count(), nodes::toString);
+        }
     }
 
     @Test
@@ -302,6 +322,13 @@ class ElasticGroupsTest {
     }
 
     private void settle() {
+        carryOut();
+        assertTrue(
+                !down.isEmpty() || planner().laterMoves().isEmpty(),
+                () -> planner().laterMoves().toString());
+    }
+
+    private void carryOut() {
         for (int step = 0; step < STEPS_MAX; step++) {
             var moves = planner().nextMoves();
             decide(new MetadataCommand.PlaceGroups(
@@ -313,9 +340,6 @@ class ElasticGroupsTest {
                 decide(new MetadataCommand.EndRegrouping(regrouping));
             }
             if (moves.isEmpty() && command.isEmpty()) {
-                assertTrue(
-                        !down.isEmpty() || planner().laterMoves().isEmpty(),
-                        () -> planner().laterMoves().toString());
                 return;
             }
         }
@@ -366,7 +390,7 @@ class ElasticGroupsTest {
         var nodes = IntStream.rangeClosed(1, 5)
                 .mapToObj(id -> new PlacementNode(
                         new NodeAddress(id, "db" + id + ":7000"),
-                        "",
+                        racks.getOrDefault(id, ""),
                         down.contains(id) ? State.UNREACHABLE : State.USABLE,
                         1L << 42))
                 .toList();
