@@ -1,8 +1,8 @@
 package io.takhin.daemon.core.replica;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -102,8 +102,9 @@ final class PartitionStates {
     private Packed pack() {
         var pages = new ArrayList<byte[]>();
         var others = new ArrayList<Integer>();
-        var page = new ByteArrayOutputStream();
-        var one = ByteBuffer.allocate(4 * PackedState.VARINT_BYTES_MAX + PRODUCER_BYTES_MAX);
+        int partitionBytesMax = 4 * PackedState.VARINT_BYTES_MAX + PRODUCER_BYTES_MAX;
+        var page = ByteBuffer.allocate(
+                (int) Math.min(PAGE_BYTES + partitionBytesMax, (long) byNumber.size() * partitionBytesMax));
         byNumber.forEach((number, state) -> {
             if (!isPlain(state)) {
                 others.add(number);
@@ -111,18 +112,18 @@ final class PartitionStates {
             }
             var producers = state.producers().byId();
             var table = producers.isEmpty() ? new byte[0] : producers.toPages().getFirst();
-            PackedState.put(one.clear(), number);
-            PackedState.put(one, state.startOffset());
-            PackedState.put(one, state.endOffset() - state.startOffset());
-            PackedState.put(one, table.length);
-            page.write(one.put(table).array(), 0, one.position());
-            if (page.size() >= PAGE_BYTES) {
-                pages.add(page.toByteArray());
-                page.reset();
+            PackedState.put(page, number);
+            PackedState.put(page, state.startOffset());
+            PackedState.put(page, state.endOffset() - state.startOffset());
+            PackedState.put(page, table.length);
+            page.put(table);
+            if (page.position() >= PAGE_BYTES) {
+                pages.add(Arrays.copyOf(page.array(), page.position()));
+                page.clear();
             }
         });
-        if (page.size() > 0) {
-            pages.add(page.toByteArray());
+        if (page.position() > 0) {
+            pages.add(Arrays.copyOf(page.array(), page.position()));
         }
         return new Packed(List.copyOf(pages), List.copyOf(others));
     }
