@@ -18,25 +18,19 @@ import io.takhin.cli.record.produce.TopicFill;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.cluster.ClusterInfo;
-import io.takhin.common.admin.topic.TopicAlter;
-import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.backup.BackupInput;
-import io.takhin.common.backup.ManifestKey;
-import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
 import io.takhin.common.model.TopicNames;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.app.DirectoryRestore;
 import io.takhin.daemon.kafka.txn.CommittedBatches;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,30 +38,8 @@ import java.util.stream.Stream;
 /** {@code backup restore-topic}: copies a topic from a backup to a running cluster. */
 public record BackupRestoreTopicCommand(Clients clients) implements Command {
 
-    private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
-
     /** Retention could delete old records at once. */
     private static final Map<String, String> KEPT = Map.of("retention.ms", "-1", "retention.bytes", "-1");
-
-    /**
-     * While the records are written, nothing may stamp or refuse them, whatever the topic's configs or the cluster's
-     * defaults have become since they were first accepted. Together, these values also mark a topic as unfinished.
-     */
-    private static final Map<String, String> WHILE_FILLED = Map.of(
-            "message.timestamp.type",
-            "CreateTime",
-            "message.timestamp.before.max.ms",
-            UNLIMITED,
-            "message.timestamp.after.max.ms",
-            UNLIMITED,
-            "cleanup.policy",
-            "delete",
-            "max.message.bytes",
-            String.valueOf(BatchFormat.BYTES_MAX),
-            "segment.bytes",
-            String.valueOf(Integer.MAX_VALUE));
-
-    private static final String PROTECTION = "deletion.protection";
 
     private static final Argument<String> TOPIC =
             Argument.one("TOPIC", "the topic in the backup", Completes.TOPIC, Values::topic);
@@ -145,10 +117,12 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
         try (var source = new BackupSource(invocation);
                 var client = clients.open(invocation.globals())) {
             var chosen = source.choose();
-            var point = point(invocation, source, chosen);
+            var point = TopicRestorePoint.choose(
+                    source, chosen, invocation.get(TOPIC), invocation.get(BackupSource.ALLOW_INCOMPLETE));
             var saved = point.metadata().topic(invocation.get(TOPIC)).orElseThrow();
             var name = invocation.get(AS).orElse(saved.name());
-            var configs = configs(point, saved);
+            var kept = new HashMap<>(TopicRestorePoint.configs(point, saved));
+            kept.putAll(KEPT);
             if (point.metadata().topic(TopicNames.SHARE_GROUP_STATE).isPresent()) {
                 source.warn("share groups don't get their positions back, and would skip all restored records; before"
                         + " their members start, run: takhin group seek GROUP --share --to start --topic "
@@ -156,12 +130,9 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             }
             var exact = Optional.of(new OffsetRestore(invocation, client, point, saved, name))
                     .filter(_ -> keepsOffsets(invocation, client));
-            var kept = new HashMap<>(configs);
-            kept.putAll(KEPT);
+            var anew = new NewOffsetsRestore(invocation, client, name, saved.partitions(), kept);
             try {
-                exact.ifPresentOrElse(
-                        restore -> restore.begin(kept, true),
-                        () -> create(invocation, client, name, saved.partitions(), configs, Map.of(), true));
+                exact.ifPresentOrElse(restore -> restore.begin(kept, true), anew::check);
             } catch (TakhinException e) {
                 throw e.error().code() == ErrorCode.CONFLICT
                         ? e.withHint("choose another name with --as, or delete it first")
@@ -192,17 +163,12 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             if (!invocation.get(DRY_RUN) && exact.isPresent()) {
                 records = exact.get().run(chosen.reader(), kept, !missing.isEmpty(), read.bytes);
             } else if (!invocation.get(DRY_RUN)) {
-                var temporary = new HashMap<>(WHILE_FILLED);
-                if (configs.containsKey(PROTECTION)) {
-                    // After an error, the topic has to be deleted.
-                    temporary.put(PROTECTION, "false");
-                }
-                create(invocation, client, name, saved.partitions(), configs, temporary, false);
+                anew.create();
                 try (var input = new BackupInput(chosen.reader(), point, List.of(saved), !missing.isEmpty())) {
                     var codec = Codec.of(read.codec).orElse(Codec.NONE);
                     records = TopicFill.write(invocation, client, name, () -> read.next(input), codec, read.bytes);
                 }
-                revert(invocation, client, name, configs, temporary.keySet());
+                anew.finish();
             }
             invocation.print(
                     VIEW,
@@ -234,120 +200,6 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             invocation.warn("a standalone node assigns new offsets, and consumer groups don't get theirs back");
         }
         return consensus;
-    }
-
-    /** The restore point of --to, or the last one that has the topic. */
-    private static RestorePoint point(Invocation invocation, BackupSource source, BackupSource.Chosen chosen)
-            throws IOException {
-        var name = invocation.get(TOPIC);
-        boolean incomplete = invocation.get(BackupSource.ALLOW_INCOMPLETE);
-        var selected = BackupSource.read(chosen, BackupSource.key(chosen, incomplete));
-        var present = whole(selected, name);
-        if (present.isPresent() && chosen.toMs().isPresent()) {
-            return selected;
-        }
-        var readable = chosen.timeline().manifests().stream()
-                .filter(key -> chosen.reader().canRead(key.copy()))
-                .toList();
-        if (present.isPresent()) {
-            warnOfEarlier(source, chosen, readable, present.get());
-            return selected;
-        }
-        var last = chosen.reader()
-                .newest(
-                        readable,
-                        point -> (incomplete || point.key().complete())
-                                && whole(point, name).isPresent());
-        if (last.isPresent() && chosen.toMs().isEmpty()) {
-            source.requireLast(chosen, last.get(), "topic " + name);
-            warnOfEarlier(
-                    source, chosen, readable, last.get().metadata().topic(name).orElseThrow());
-            return last.get();
-        }
-        if (last.isEmpty()) {
-            source.warnOfOtherKeys(chosen);
-        }
-        throw TakhinException.of(
-                        ErrorCode.NOT_FOUND,
-                        "the restore point of " + Text.time(selected.key().timeMs())
-                                + (selected.metadata().topic(name).isPresent()
-                                        ? " has only an unfinished restore of topic "
-                                        : " has no topic ")
-                                + name)
-                .withHint(last.map(point -> "the last one that has it: --to "
-                                + Text.time(point.key().timeMs()))
-                        .orElse("list the topics with takhin backup list URL --topics"));
-    }
-
-    /**
-     * The topic of a name, unless this command was still writing it. Otherwise a run after an interrupted one would
-     * restore what that one had written, because the continuous backup has stored it in the meantime.
-     */
-    private static Optional<TopicDefinition> whole(RestorePoint point, String name) {
-        return point.metadata()
-                .topic(name)
-                .filter(topic -> !point.metadata().isRestoring(name)
-                        && !topic.configs().entrySet().containsAll(WHILE_FILLED.entrySet()));
-    }
-
-    /** Clients often create a deleted topic again by using it, and the earlier one is then what the operator wants. */
-    private static void warnOfEarlier(
-            BackupSource source, BackupSource.Chosen chosen, List<ManifestKey> readable, TopicDefinition topic)
-            throws IOException {
-        var before =
-                chosen.timeline().at(Optional.of(topic.createdAtMs()), false).filter(readable::contains);
-        if (before.isPresent()) {
-            chosen.reader()
-                    .newest(
-                            readable.subList(0, readable.indexOf(before.get()) + 1),
-                            point -> point.key().complete()
-                                    && whole(point, topic.name())
-                                            .filter(other -> !other.id().equals(topic.id()))
-                                            .isPresent())
-                    .ifPresent(earlier -> source.warn("this is the topic " + topic.name() + " that was created at "
-                            + Text.time(topic.createdAtMs()) + "; an earlier one of that name is restored with --to "
-                            + Text.time(earlier.key().timeMs())));
-        }
-    }
-
-    /**
-     * The configs that were in effect for the topic. Today's default of the cleanup policy could compact its records.
-     */
-    private static Map<String, String> configs(RestorePoint point, TopicDefinition saved) {
-        var configs = new HashMap<>(Map.of("cleanup.policy", "delete"));
-        configs.putAll(DirectoryRestore.topicDefaults(point.metadata()));
-        configs.putAll(saved.configs());
-        return configs;
-    }
-
-    private static void create(
-            Invocation invocation,
-            AdminClient client,
-            String name,
-            int partitions,
-            Map<String, String> saved,
-            Map<String, String> temporary,
-            boolean dryRun) {
-        var configs = new HashMap<>(saved);
-        configs.putAll(KEPT);
-        configs.putAll(temporary);
-        client.call(
-                AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(name, partitions, 0, configs, false, false, dryRun),
-                invocation.globals().timeoutOrDefault());
-    }
-
-    /** Gives the temporary configs the values that the topic had. */
-    private static void revert(
-            Invocation invocation, AdminClient client, String name, Map<String, String> saved, Set<String> temporary) {
-        var own = new HashMap<>(saved);
-        own.keySet().retainAll(temporary);
-        var defaults =
-                temporary.stream().filter(config -> !own.containsKey(config)).toList();
-        client.call(
-                AdminMethods.TOPIC_ALTER,
-                new TopicAlter.Request(name, own, defaults, false),
-                invocation.globals().timeoutOrDefault());
     }
 
     /** What the first of two passes over the topic finds. */

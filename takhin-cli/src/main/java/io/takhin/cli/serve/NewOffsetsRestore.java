@@ -1,0 +1,88 @@
+package io.takhin.cli.serve;
+
+import io.takhin.cli.command.Invocation;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.topic.TopicAlter;
+import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.record.BatchFormat;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The topic into which records are restored with new offsets, as by a producer.
+ *
+ * @param configs the configs that the topic has in the end
+ */
+record NewOffsetsRestore(
+        Invocation invocation, AdminClient client, String name, int partitions, Map<String, String> configs) {
+
+    private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
+
+    /**
+     * While the records are written, nothing may stamp or refuse them, whatever the topic's configs or the cluster's
+     * defaults have become since they were first accepted. Together, these values also mark a topic as unfinished.
+     */
+    private static final Map<String, String> WHILE_FILLED = Map.of(
+            "message.timestamp.type",
+            "CreateTime",
+            "message.timestamp.before.max.ms",
+            UNLIMITED,
+            "message.timestamp.after.max.ms",
+            UNLIMITED,
+            "cleanup.policy",
+            "delete",
+            "max.message.bytes",
+            String.valueOf(BatchFormat.BYTES_MAX),
+            "segment.bytes",
+            String.valueOf(Integer.MAX_VALUE));
+
+    private static final String PROTECTION = "deletion.protection";
+
+    /** Whether a topic was between {@link #create} and {@link #finish}. */
+    static boolean isUnfinished(TopicDefinition topic) {
+        return topic.configs().entrySet().containsAll(WHILE_FILLED.entrySet());
+    }
+
+    /** Checks that the topic can be created, without changing anything. */
+    void check() {
+        create(configs, true);
+    }
+
+    /** Creates the topic with configs that accept every record. */
+    void create() {
+        var initial = new HashMap<>(configs);
+        initial.putAll(temporary());
+        create(initial, false);
+    }
+
+    /** Gives the temporary configs the values that the topic had. */
+    void finish() {
+        var own = new HashMap<>(configs);
+        own.keySet().retainAll(temporary().keySet());
+        var defaults = temporary().keySet().stream()
+                .filter(config -> !own.containsKey(config))
+                .toList();
+        client.call(
+                AdminMethods.TOPIC_ALTER,
+                new TopicAlter.Request(name, own, defaults, false),
+                invocation.globals().timeoutOrDefault());
+    }
+
+    private Map<String, String> temporary() {
+        var temporary = new HashMap<>(WHILE_FILLED);
+        if (configs.containsKey(PROTECTION)) {
+            // After an error, the topic has to be deleted.
+            temporary.put(PROTECTION, "false");
+        }
+        return temporary;
+    }
+
+    private void create(Map<String, String> initial, boolean dryRun) {
+        client.call(
+                AdminMethods.TOPIC_CREATE,
+                new TopicCreate.Request(name, partitions, 0, initial, false, false, dryRun),
+                invocation.globals().timeoutOrDefault());
+    }
+}
