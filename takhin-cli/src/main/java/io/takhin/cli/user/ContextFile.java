@@ -12,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -184,7 +185,7 @@ public record ContextFile(Path path) {
             return planned;
         }
         var lockFile = path.resolveSibling(path.getFileName() + ".lock");
-        try (var _ = PrivateFiles.lock(lockFile)) {
+        try (var _ = PrivateFiles.lock(lockFile, Duration.ofSeconds(10))) {
             var update = plan(change);
             write(update.after());
             return update;

@@ -2,6 +2,7 @@ package io.takhin.cli.user;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +11,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Files that only their owner may read. */
 final class PrivateFiles {
@@ -45,17 +51,39 @@ final class PrivateFiles {
         }
     }
 
-    /** Waits for the exclusive lock of a file, which is created if it is missing. Closing the result releases it. */
-    static Closeable lock(Path file) throws IOException {
+    /**
+     * Waits for the exclusive lock of a file, which is created if it is missing. Closing the result releases it.
+     *
+     * @throws IOException also if another process still holds the lock after the timeout
+     */
+    static Closeable lock(Path file, Duration timeout) throws IOException {
         makeDirectory(Objects.requireNonNull(file.getParent(), "a file of a directory"));
         var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         var channel = FileChannel.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), mode);
         try {
-            var _ = channel.lock();
+            if (channel.tryLock() == null) {
+                awaitLock(channel, timeout);
+            }
             return channel;
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
+        }
+    }
+
+    /** A lock has no timeout of its own, but closing the channel ends the wait. */
+    private static void awaitLock(FileChannel channel, Duration timeout) throws IOException {
+        var waiting = new FutureTask<>(channel::lock);
+        Thread.ofPlatform().daemon().name("lock").start(waiting);
+        try {
+            var _ = waiting.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw new IOException("another takhin command holds its lock", e);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for its lock");
         }
     }
 
