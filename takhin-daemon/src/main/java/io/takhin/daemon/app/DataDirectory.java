@@ -30,7 +30,6 @@ final class DataDirectory implements AutoCloseable {
     /** The locked file. */
     static final String LOCK = "lock";
 
-    private static final long FREE_BYTES_MIN = 4 << 20;
     private static final int PID_BYTES_MAX = 32;
 
     private final Path path;
@@ -118,11 +117,7 @@ final class DataDirectory implements AutoCloseable {
         if (cause == OfflineCause.DAMAGED || failure instanceof AccessDeniedException) {
             return false;
         }
-        try {
-            return cause == OfflineCause.DISK_FULL || FreeSpace.of(path).usableBytes() < FREE_BYTES_MIN;
-        } catch (IOException e) {
-            return false;
-        }
+        return cause == OfflineCause.DISK_FULL || FreeSpace.of(path).isFull();
     }
 
     private static TakhinException full(Path path, IOException cause) {

@@ -8,8 +8,20 @@ import java.nio.file.Path;
 @FunctionalInterface
 public interface FreeSpace {
 
+    /** With less free space, a disk counts as full: even opening and closing a log write to its files. */
+    long FULL_BELOW_BYTES = 1 << 20;
+
     /** The number of bytes that this process can still write. */
     long usableBytes() throws IOException;
+
+    /** Whether a full disk can explain a failed write; false if the free space is unknown. */
+    default boolean isFull() {
+        try {
+            return usableBytes() < FULL_BELOW_BYTES;
+        } catch (IOException e) {
+            return false;
+        }
+    }
 
     /** The free space of a node with this data directory; of the fuller disk if its Raft log has another one. */
     static FreeSpace of(Path data) {

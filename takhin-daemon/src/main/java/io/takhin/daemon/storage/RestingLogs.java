@@ -59,9 +59,6 @@ final class RestingLogs {
     /** The number of logs that {@link #inspectSome} looks at. */
     private static final int INSPECTED = 1000;
 
-    /** With less free space, the disk counts as full: closing and opening a log write to its indexes and snapshots. */
-    private static final long FREE_BYTES_MIN = 1 << 20;
-
     private final KafkaLogStore store;
     private final PartitionTable table;
 
@@ -227,11 +224,7 @@ final class RestingLogs {
     }
 
     private boolean isDiskFull() {
-        try {
-            return FreeSpace.of(store.options.directory()).usableBytes() < FREE_BYTES_MIN;
-        } catch (IOException e) {
-            return false;
-        }
+        return FreeSpace.of(store.options.directory()).isFull();
     }
 
     /** Called when a log has become open, before anything changes its files. */

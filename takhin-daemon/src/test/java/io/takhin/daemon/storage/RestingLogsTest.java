@@ -13,6 +13,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
@@ -209,6 +210,23 @@ class RestingLogsTest {
         }
     }
 
+    @Test
+    void reportsAFullDiskWhenOnlyAnIndexCannotGrow() throws IOException {
+        try (var disks = new SmallDisks()) {
+            // Given: the segment's page has room for the records, and the indexes have no page yet
+            var topic = createOnASmallDisk(disks, Map.of("index.interval.bytes", "1"));
+            append(log(topic, 0), "a");
+            disks.fill();
+            // When
+            var failure = assertThrows(IOException.class, () -> append(log(topic, 0), "b"));
+            // Then
+            assertEquals(OfflineCause.DISK_FULL, OfflineCause.of(failure));
+            disks.empty();
+            assertThrows(IOException.class, store::stop);
+            open();
+        }
+    }
+
     /** Closes the store before its disk is unmounted. */
     private void returnToTheUsualDisk() throws IOException {
         store.close();
@@ -216,11 +234,15 @@ class RestingLogsTest {
     }
 
     private TopicState createOnASmallDisk(SmallDisks disks) throws IOException {
+        return createOnASmallDisk(disks, Map.of());
+    }
+
+    private TopicState createOnASmallDisk(SmallDisks disks, Map<String, String> configs) throws IOException {
         var disk = temporary.resolve("small");
         assumeTrue(disks.mount(disk, 4), "only root can mount a small disk");
         store.close();
         store = new TestStore(disk.resolve("logs"));
-        return store.create("orders", 1, Map.of());
+        return store.create("orders", 1, configs);
     }
 
     @Test
