@@ -110,8 +110,8 @@ final class AppendWorkers {
 
     /** Recovers the partitions that a full disk has suspended, if it has space again, and waits for that. */
     void resumeSuspended() {
-        for (var partition : partitions.all()) {
-            if (partition.suspended() && space.refusal(AppendOrigin.COORDINATOR).isEmpty()) {
+        for (var partition : partitions.suspended()) {
+            if (space.refusal(AppendOrigin.COORDINATOR).isEmpty()) {
                 var work = new AppendTask.Resume(partition, new CompletableFuture<>());
                 if (workerOf(partition).offer(work)) {
                     work.attempted()

@@ -9,6 +9,7 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +34,7 @@ final class DirectPartition {
 
     private final TopicState topic;
     private final ReplicaLog log;
+    private final Set<DirectPartition> allSuspended;
     private final Map<Object, Runnable> signals = new ConcurrentHashMap<>();
     private final AtomicBoolean dirty = new AtomicBoolean();
     private final AtomicBoolean readFailed = new AtomicBoolean();
@@ -41,7 +43,9 @@ final class DirectPartition {
     private final AtomicInteger resumptions = new AtomicInteger();
     private volatile boolean deleted;
 
-    DirectPartition(TopicState topic, ReplicaLog log) {
+    /** This partition is an element of {@code allSuspended}, a concurrent set, for as long as it is suspended. */
+    DirectPartition(TopicState topic, ReplicaLog log, Set<DirectPartition> allSuspended) {
+        this.allSuspended = allSuspended;
         this.topic = topic;
         this.log = log;
     }
@@ -78,6 +82,7 @@ final class DirectPartition {
                 Rejection.Reason.STORAGE_FULL,
                 "the disk is full; partition " + id() + " continues when space has been freed");
         if (suspension.compareAndSet(null, rejection)) {
+            allSuspended.add(this);
             LOG.atWarn()
                     .addKeyValue("partition", id())
                     .addKeyValue("problem", e.getMessage())
@@ -88,12 +93,18 @@ final class DirectPartition {
 
     /** Whether the log has to be recovered once the disk has space. */
     boolean suspended() {
-        return suspension.get() != null && refusal.get() == null;
+        return suspension.get() != null && !hasEnded();
+    }
+
+    /** Whether the partition has failed or was deleted. */
+    boolean hasEnded() {
+        return refusal.get() != null;
     }
 
     /** Accepts appends again, after the log has been recovered. */
     void resume() {
         resumptions.incrementAndGet();
+        allSuspended.remove(this);
         suspension.set(null);
         LOG.atInfo().addKeyValue("partition", id()).log("The partition continues after a full disk");
     }
