@@ -73,6 +73,8 @@ public final class MetadataMachine {
     /** The limit below {@link FeatureLevel#WIDER_LIMITS}, in characters of up to three bytes. */
     public static final int CONFIG_CHARS_MAX = CONFIG_BYTES_MAX / 3;
 
+    private static final String CLEANUP_POLICY = "cleanup.policy";
+
     private MetadataMachine() {}
 
     /**
@@ -266,6 +268,15 @@ public final class MetadataMachine {
         var configs = new TreeMap<>(topic.configs());
         configs.putAll(alter.set());
         alter.remove().forEach(configs::remove);
+        if (image.featureLevel() >= FeatureLevel.WIDER_LIMITS
+                && TopicNames.isInternal(topic.name())
+                && "compact".equals(topic.configs().get(CLEANUP_POLICY))
+                && !"compact".equals(configs.get(CLEANUP_POLICY))) {
+            return Decision.reject(
+                    INVALID_CONFIG,
+                    "the cleanup.policy of " + topic.name()
+                            + " can't change: retention would delete the state of coordinators");
+        }
         var tooLong = tooLong(image, configs);
         if (tooLong.isPresent()) {
             return Decision.reject(INVALID_CONFIG, tooLong.get());

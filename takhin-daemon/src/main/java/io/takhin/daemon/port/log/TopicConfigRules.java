@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.model.TopicNames;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -47,6 +48,8 @@ public interface TopicConfigRules {
                 : Optional.of(new Rejection(
                         Rejection.Reason.POLICY_VIOLATION,
                         "topic " + topic.name()
-                                + " is only compacted: set cleanup.policy to include delete to trim it"));
+                                + (TopicNames.isInternal(topic.name())
+                                        ? " has the state of coordinators, and can't be trimmed"
+                                        : " is only compacted: set cleanup.policy to include delete to trim it")));
     }
 }

@@ -72,6 +72,26 @@ class MetadataMachineTest {
     }
 
     @Test
+    void keepsTheTopicOfACoordinatorCompacted() {
+        // Given
+        var state = after(CLUSTER, new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
+        var compact = Map.of("cleanup.policy", "compact");
+        state = after(
+                state, new MetadataCommand.CreateTopic(ORDERS, TopicNames.CONSUMER_OFFSETS, 50, 1, compact, 0, null));
+
+        // When
+        var changed = refused(
+                state, new MetadataCommand.AlterConfigs(ORDERS, Map.of("cleanup.policy", "compact,delete"), List.of()));
+        var removed = refused(state, new MetadataCommand.AlterConfigs(ORDERS, Map.of(), List.of("cleanup.policy")));
+        var other = events(state, new MetadataCommand.AlterConfigs(ORDERS, Map.of("segment.ms", "60000"), List.of()));
+
+        // Then
+        assertEquals(Reason.INVALID_CONFIG, changed);
+        assertEquals(Reason.INVALID_CONFIG, removed);
+        assertEquals(1, other.size());
+    }
+
+    @Test
     void formatsAClusterOnce() {
         assertEquals("c", CLUSTER.clusterId());
         assertEquals(3, CLUSTER.dataGroups());
