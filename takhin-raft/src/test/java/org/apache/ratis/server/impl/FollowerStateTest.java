@@ -41,11 +41,7 @@ class FollowerStateTest {
             // Given
             server.start();
             var info = server.getDivision(GROUP).getInfo();
-            server.appendEntries(AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(fromVoter())
-                    .setLeaderTerm(1)
-                    .setLeaderCommit(-1)
-                    .build());
+            server.appendEntries(heartbeat());
             long start = System.nanoTime();
             while (info.getLeaderId() != null && System.nanoTime() - start < AWAIT_TIMEOUT_NANOS) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
@@ -74,11 +70,7 @@ class FollowerStateTest {
             // Given
             server.start();
             var division = (RaftServerImpl) server.getDivision(GROUP);
-            server.appendEntries(AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(fromVoter())
-                    .setLeaderTerm(1)
-                    .setLeaderCommit(-1)
-                    .build());
+            server.appendEntries(heartbeat());
 
             // When: Ratis reports each vote that it grants to a candidate without a majority
             long start = System.nanoTime();
@@ -102,11 +94,7 @@ class FollowerStateTest {
             server.start();
             var division = server.getDivision(GROUP);
             long start = System.nanoTime();
-            server.appendEntries(AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(fromVoter())
-                    .setLeaderTerm(1)
-                    .setLeaderCommit(-1)
-                    .build());
+            server.appendEntries(heartbeat());
 
             // When
             Votes.disconnected(division, VOTER.getId());
@@ -119,6 +107,14 @@ class FollowerStateTest {
             assertNull(division.getInfo().getLeaderId());
             assertTrue(keptMs >= division.properties().minRpcTimeoutMs(), keptMs + " ms");
         }
+    }
+
+    private static AppendEntriesRequestProto heartbeat() {
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(fromVoter())
+                .setLeaderTerm(1)
+                .setLeaderCommit(-1)
+                .build();
     }
 
     private static RaftRpcRequestProto.Builder fromVoter() {
