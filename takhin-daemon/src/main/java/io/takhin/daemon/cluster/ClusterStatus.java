@@ -97,6 +97,14 @@ record ClusterStatus(
                 .forEach(link -> problems.add(
                         new NodeCondition.Problem(link.code(), "node " + options.nodeId() + ": " + link.text())));
         for (var member : monitor.statuses()) {
+            // A long election timeout delays what the cluster does about a node that hangs, but not the report.
+            if (monitor.silentMs(member.nodeId()) >= RaftOptions.SILENCE_MIN.toMillis() && isMember(member.nodeId())) {
+                problems.add(new NodeCondition.Problem(
+                        "node-down",
+                        "node " + member.nodeId() + " has not answered for more than "
+                                + RaftOptions.SILENCE_MIN.toSeconds()
+                                + "s; its partitions get other leaders after 2 to 2.5 times raft.electionTimeout"));
+            }
             if (!member.condition().serving() && isMember(member.nodeId())) {
                 problems.add(new NodeCondition.Problem(
                         "node-not-serving",

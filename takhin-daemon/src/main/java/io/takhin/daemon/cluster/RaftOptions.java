@@ -38,6 +38,9 @@ public record RaftOptions(
         Tuning tuning,
         NodeTls tls) {
 
+    /** How long a node may be silent before the health reports it. */
+    static final Duration SILENCE_MIN = Duration.ofSeconds(3);
+
     /** Maximum number of data groups: each costs six threads, 8 MB and 0.2 % of a core on every member. */
     @Limit(of = "Data groups of a cluster", value = "refused at the start")
     public static final int DATA_GROUPS_MAX = 64;
@@ -104,7 +107,7 @@ public record RaftOptions(
 
         /** How long a node may be silent before it counts as unreachable: 3 s, or more with slower elections. */
         public Duration silenceMax() {
-            return Duration.ofMillis(Math.max(3000, 2 * electionMax.toMillis()));
+            return Duration.ofMillis(Math.max(SILENCE_MIN.toMillis(), 2 * electionMax.toMillis()));
         }
 
         /** For servers: a failed leader is replaced within 2 s, and a pause of half a second starts no election. */

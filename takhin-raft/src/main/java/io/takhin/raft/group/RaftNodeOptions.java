@@ -9,8 +9,8 @@ import java.time.Duration;
  * @param logs the directory of the Raft logs, with one directory for each Raft group
  * @param removedLogs where the logs of removed groups are moved to
  * @param beganAlone whether the cluster began with this node as its only voter
- * @param electionMin how long a leader's lease lasts. A follower waits about that long after the leader's connection
- *     has closed, and 2 to 2.5 times as long for a leader that is silent
+ * @param electionMin the election timeout. A follower waits about that long after the leader's connection has closed,
+ *     and 2 to 2.5 times as long for a leader that is silent
  * @param electionMax the longest wait of a node without a leader before it tries another election
  * @param segmentBytes size of a log segment; the log is purged by whole segments
  * @param entriesKept number of entries that a follower can lag and still catch up from the log
