@@ -20,7 +20,7 @@ public record PartitionCapacity(int partitionsMax, String setting) {
     public static final PartitionCapacity UNKNOWN = new PartitionCapacity(0, "");
 
     /** Configs of this length need as much memory as a partition. Usual ones are shorter. */
-    private static final int CONFIG_CHARS_EACH = 3000;
+    private static final int CONFIG_CHARS_EACH = 1000;
 
     /** The number of partitions that need as much memory as the configs of a topic. */
     public static int partitionsFor(Map<String, String> configs) {

@@ -33,7 +33,7 @@ class PartitionCapacityTest {
     @Test
     void countsLongConfigsAsPartitions() {
         // Given
-        var configs = Map.of("retention.ms", " ".repeat(6000) + "5");
+        var configs = Map.of("retention.ms", " ".repeat(2000) + "5");
 
         // Then
         assertEquals(2, PartitionCapacity.partitionsFor(configs));

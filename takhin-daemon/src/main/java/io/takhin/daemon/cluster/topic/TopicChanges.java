@@ -53,7 +53,7 @@ public final class TopicChanges {
     private final TopicPlacement placement;
     private final TopicConfigRules rules;
     private final Clock clock;
-    private final Placement cluster;
+    private final PendingPartitions pending;
     private final DataGroupChooser chooser;
     private final FreeSpaceGuard space;
 
@@ -82,7 +82,7 @@ public final class TopicChanges {
             Placement cluster,
             IdSource ids) {
         this.ids = ids;
-        this.cluster = cluster;
+        this.pending = new PendingPartitions(cluster::capacityRefusal);
         this.chooser = new DataGroupChooser(metadata, placement, cluster);
         this.space = ports.space();
         this.options = options;
@@ -125,16 +125,13 @@ public final class TopicChanges {
         // A coordinator's topic is created by its first client, which may be the consumer that drains a full cluster.
         return PartitionCapacity.isReserved(topic.name(), partitions)
                 ? unless(space.refusal(AppendOrigin.COORDINATOR), creation)
-                : grow(partitions, wanted, creation);
+                : grow(partitions + PartitionCapacity.partitionsFor(topic.configs()), wanted, creation);
     }
 
     /** Refuses a request for partitions when this node has too little disk space, or a node can't host its share. */
     private <T> CompletableFuture<Outcome<T>> grow(
             int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
-        return unless(
-                space.refusal()
-                        .or(() -> partitions == 0 ? Optional.empty() : cluster.capacityRefusal(partitions, replicas)),
-                request);
+        return unless(space.refusal(), partitions <= 0 ? request : () -> pending.admit(partitions, replicas, request));
     }
 
     private static <T> CompletableFuture<Outcome<T>> unless(

@@ -1,0 +1,62 @@
+package io.takhin.daemon.cluster.topic;
+
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Admits this node's requests for new partitions. Each is checked together with those in flight, which the metadata
+ * does not show yet; otherwise concurrent requests would all pass the check of the capacity. Thread-safe.
+ */
+final class PendingPartitions {
+
+    /** See {@link TopicChanges.Placement#capacityRefusal}. */
+    interface Capacity {
+        Optional<Rejection> refusal(int partitions, int replicas);
+    }
+
+    private final Capacity capacity;
+
+    /** The partitions of each request in flight, by its end. Guarded by {@code this}. */
+    private final Map<CompletableFuture<Void>, Integer> pending = new HashMap<>();
+
+    PendingPartitions(Capacity capacity) {
+        this.capacity = capacity;
+    }
+
+    /**
+     * Runs a request, which has a deadline, if its partitions fit. If that depends on the requests in flight, waits for
+     * them: they may fail, or be in the metadata already.
+     */
+    <T> CompletableFuture<Outcome<T>> admit(
+            int partitions, int replicas, Supplier<CompletableFuture<Outcome<T>>> request) {
+        var ended = new CompletableFuture<Void>();
+        synchronized (this) {
+            var refusal = capacity.refusal(partitions, replicas);
+            if (refusal.isPresent()) {
+                return CompletableFuture.completedFuture(new Outcome.Rejected<>(refusal.get()));
+            }
+            int all = partitions
+                    + pending.values().stream().mapToInt(Integer::intValue).sum();
+            if (!pending.isEmpty() && capacity.refusal(all, Integer.MAX_VALUE).isPresent()) {
+                return CompletableFuture.allOf(pending.keySet().toArray(CompletableFuture[]::new))
+                        .thenCompose(_ -> admit(partitions, replicas, request));
+            }
+            pending.put(ended, partitions);
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .whenComplete((_, _) -> end(ended));
+    }
+
+    private void end(CompletableFuture<Void> ended) {
+        synchronized (this) {
+            pending.remove(ended);
+        }
+        ended.complete(null);
+    }
+}
