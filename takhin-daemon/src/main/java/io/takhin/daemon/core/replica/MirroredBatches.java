@@ -32,14 +32,22 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
     /** The first producer id of mirrored batches. */
     public static final long PRODUCER_IDS = 1L << 62;
 
+    private static final long WITHOUT_TRANSACTION = 1L << 61;
+
     /** Leaves room for all later records. */
     private static final long OFFSET_MAX = 1L << 62;
 
     private static final int HEADER_BYTES = 8 + 8 + 8 + 1;
 
-    /** The producer id that a batch of the source gets here; negative ones stand for none. */
-    public static long producerId(long atSource) {
-        return atSource < 0 ? atSource : atSource | PRODUCER_IDS;
+    /**
+     * The producer id that a batch of the source gets here; negative ones stand for none. Batches within and outside of
+     * transactions never share one: Kafka can't recover a log in which an open transaction has both kinds.
+     */
+    public static long producerId(long atSource, boolean transactional) {
+        if (atSource < 0) {
+            return atSource;
+        }
+        return PRODUCER_IDS | (transactional ? atSource & ~WITHOUT_TRANSACTION : atSource | WITHOUT_TRANSACTION);
     }
 
     /**
@@ -58,7 +66,7 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
         for (var header : BatchHeader.readAll(bytes.position(HEADER_BYTES))) {
             if (header.idempotent() && header.isValid(bytes)) {
                 int at = header.position();
-                bytes.putLong(at + BatchFormat.PRODUCER_ID, producerId(header.producerId()));
+                bytes.putLong(at + BatchFormat.PRODUCER_ID, producerId(header.producerId(), header.transactional()));
                 bytes.putInt(
                         at + BatchFormat.CRC,
                         Checksums.crc32c(

@@ -150,7 +150,8 @@ final class Comparison {
     }
 
     private static long producer(Item item) {
-        return MirroredBatches.producerId(item.batch().producerId());
+        return MirroredBatches.producerId(
+                item.batch().producerId(), item.batch().isTransactional());
     }
 
     private void single(Item item, boolean isHere) throws IOException {

@@ -104,7 +104,9 @@ final class CopyRules {
         boolean same = here.getLong(0) == there.getLong(0)
                 && BatchFormat.endOffsetAt(here, 0) == BatchFormat.endOffsetAt(there, 0)
                 && here.getLong(BatchFormat.PRODUCER_ID)
-                        == MirroredBatches.producerId(there.getLong(BatchFormat.PRODUCER_ID))
+                        == MirroredBatches.producerId(
+                                there.getLong(BatchFormat.PRODUCER_ID),
+                                (there.getShort(BatchFormat.ATTRIBUTES) & BatchFormat.TRANSACTIONAL) != 0)
                 && (here.getInt(BatchFormat.COUNT) != there.getInt(BatchFormat.COUNT)
                         || here.getLong(BatchFormat.MAX_TIMESTAMP) == there.getLong(BatchFormat.MAX_TIMESTAMP));
         return same

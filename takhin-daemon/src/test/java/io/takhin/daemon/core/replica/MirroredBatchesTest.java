@@ -2,6 +2,7 @@ package io.takhin.daemon.core.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.json.RecordJson;
@@ -78,7 +79,7 @@ class MirroredBatchesTest {
                 .firstBatch();
         stored.ensureValid();
         assertEquals(
-                List.of(100L, MirroredBatches.PRODUCER_IDS + 7, TERM),
+                List.of(100L, MirroredBatches.PRODUCER_IDS + (1L << 61) + 7, TERM),
                 List.of(stored.baseOffset(), stored.producerId(), stored.partitionLeaderEpoch()));
         assertEquals(
                 new PartitionState(101, 102, Producers.NONE, false, new MirrorProgress(SOURCE_EPOCH, 55, true)),
@@ -90,6 +91,14 @@ class MirroredBatchesTest {
                                 DataSnapshot.class,
                                 RecordJson.Unknown.REFUSE)
                         .image());
+    }
+
+    @Test
+    void givesNoBatchOutsideOfATransactionTheProducerIdOfOne() {
+        for (long id : List.of(0L, 7L, (1L << 61) + 7, Long.MAX_VALUE)) {
+            assertNotEquals(MirroredBatches.producerId(7, true), MirroredBatches.producerId(id, false));
+            assertNotEquals(MirroredBatches.producerId(id, true), MirroredBatches.producerId(7, false));
+        }
     }
 
     @Test
