@@ -44,7 +44,7 @@ public final class ChroniclePartitionTable implements PartitionTable {
     private static final long FILE_BYTES_MAX = 2_000_000_000;
 
     /** Has the version of {@link SummaryCodec}. */
-    private static final String PREFIX = "partitions-1-";
+    private static final String PREFIX = "partitions-2-";
 
     private static final String SUFFIX = ".cm3";
     private static final Pattern CLOSED =
@@ -58,6 +58,7 @@ public final class ChroniclePartitionTable implements PartitionTable {
     private @Nullable ChronicleMap<byte[], byte[]> map;
 
     private long capacity;
+    private boolean intact;
     private boolean closed;
 
     private ChroniclePartitionTable(Path directory) {
@@ -69,7 +70,7 @@ public final class ChroniclePartitionTable implements PartitionTable {
         DurableFiles.createDirectories(directory);
         var table = new ChroniclePartitionTable(directory);
         var files = new ArrayList<Path>();
-        try (var found = Files.newDirectoryStream(directory, PREFIX + "*" + SUFFIX)) {
+        try (var found = Files.newDirectoryStream(directory, "partitions-*" + SUFFIX)) {
             found.forEach(files::add);
         }
         if (files.size() != 1 || !table.reopen(files.getFirst())) {
@@ -90,7 +91,10 @@ public final class ChroniclePartitionTable implements PartitionTable {
         }
         capacity = Long.parseLong(name.group(1));
         Files.move(file, file(capacity), StandardCopyOption.ATOMIC_MOVE);
+        // Otherwise a power loss could bring back both the name and the content that the file has now.
+        DurableFiles.syncDirectory(directory);
         map = builder(capacity).createPersistedTo(file(capacity).toFile());
+        intact = true;
         return true;
     }
 
@@ -181,6 +185,11 @@ public final class ChroniclePartitionTable implements PartitionTable {
         if (map != null) {
             map.remove(SummaryCodec.key(partition));
         }
+    }
+
+    @Override
+    public synchronized boolean wasIntact() {
+        return intact;
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 final class SummaryCodec {
 
     static final int KEY_BYTES = 20;
-    static final int VALUE_BYTES = 104;
+    static final int VALUE_BYTES = 108;
 
     private static final int CHECKSUM_AT = VALUE_BYTES - Integer.BYTES;
 
@@ -62,7 +62,8 @@ final class SummaryCodec {
                 .putLong(log.active().baseOffset())
                 .putLong(log.active().sizeBytes())
                 .putLong(log.active().modifiedNanos())
-                .putLong(log.directoryNanos());
+                .putLong(log.directoryNanos())
+                .putInt(log.abortsChecksum());
         return out.putInt(checksum(key, out.array())).array();
     }
 
@@ -85,7 +86,8 @@ final class SummaryCodec {
                 (flags & HAS_PRODUCERS) != 0,
                 new LogSummary.Oldest(in.getLong(), in.getLong()),
                 new LogSummary.Active(in.getLong(), in.getLong(), in.getLong()),
-                in.getLong()));
+                in.getLong(),
+                in.getInt()));
     }
 
     /** Adds the newest whole entry of each partition in the bytes of a map, where each value follows its key. */

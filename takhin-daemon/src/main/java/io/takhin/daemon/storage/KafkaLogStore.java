@@ -18,6 +18,7 @@ import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.KafkaReplicaLog;
 import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.LogScheduler;
+import io.takhin.daemon.storage.log.Summaries;
 import io.takhin.daemon.storage.recover.LastShutdown;
 import io.takhin.daemon.storage.recover.OffsetCheckpoint;
 import io.takhin.daemon.storage.recover.OrphanedLogs;
@@ -204,6 +205,10 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
     }
 
     KafkaReplicaLog openLog(TopicState topic, PartitionId partition, LastShutdown lastRun) throws IOException {
+        var summary = resting.table().get(partition);
+        if (summary.isPresent()) {
+            Summaries.checkAborts(summary.get(), opener.directory(topic, partition));
+        }
         return newLog(partition, opener.open(topic, partition, lastRun, scheduler));
     }
 

@@ -1,6 +1,7 @@
 package io.takhin.daemon.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
@@ -41,7 +42,8 @@ class ChroniclePartitionTableTest {
                 n % 3 == 0,
                 new LogSummary.Oldest(5, 6),
                 new LogSummary.Active(n + 2L, 3, 4),
-                version);
+                version,
+                n + 11);
     }
 
     private List<Path> files() throws IOException {
@@ -64,6 +66,7 @@ class ChroniclePartitionTableTest {
         // When
         try (var table = ChroniclePartitionTable.open(directory)) {
             // Then
+            assertTrue(table.wasIntact());
             assertEquals(9998, table.size());
             for (int n = 0; n < 10_000; n++) {
                 assertEquals(n < 2 ? Optional.empty() : Optional.of(summary(n, 1)), table.get(id(n)));
@@ -93,7 +96,7 @@ class ChroniclePartitionTableTest {
         for (long seed = first; seed < first + Integer.getInteger("takhin.seeds", 15); seed++) {
             // When
             Files.write(
-                    files().isEmpty() ? directory.resolve("partitions-1-2048.cm3") : files().getFirst(),
+                    files().isEmpty() ? directory.resolve("partitions-2-2048.cm3") : files().getFirst(),
                     torn(before, after, new Random(seed)));
             try (var table = ChroniclePartitionTable.open(directory)) {
                 // Then
@@ -126,6 +129,7 @@ class ChroniclePartitionTableTest {
         // When
         try (var table = ChroniclePartitionTable.open(killed)) {
             // Then
+            assertFalse(table.wasIntact());
             for (int n = 0; n < 100; n++) {
                 assertEquals(Optional.of(summary(n, 1)), table.get(id(n)));
             }

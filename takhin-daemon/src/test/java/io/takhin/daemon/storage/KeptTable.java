@@ -13,6 +13,8 @@ final class KeptTable implements PartitionTable {
 
     private final Map<PartitionId, LogSummary> entries = new ConcurrentHashMap<>();
 
+    boolean intact = true;
+
     @Override
     public Optional<LogSummary> get(PartitionId partition) {
         return Optional.ofNullable(entries.get(partition));
@@ -26,6 +28,11 @@ final class KeptTable implements PartitionTable {
     @Override
     public void remove(PartitionId partition) {
         entries.remove(partition);
+    }
+
+    @Override
+    public boolean wasIntact() {
+        return intact;
     }
 
     @Override

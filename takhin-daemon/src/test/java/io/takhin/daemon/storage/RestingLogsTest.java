@@ -34,12 +34,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestingLogsTest {
 
@@ -140,6 +144,55 @@ class RestingLogsTest {
         assertEquals(List.of("0=b"), valuesFrom(log(topic, 1), 0));
         append(log(topic, 0), "c");
         assertEquals(List.of("0=a", "1=c"), valuesFrom(log(topic, 0), 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void rebuildsAnIndexOfAbortedTransactions(boolean deleted, boolean restarted) throws IOException {
+        // Given: the transaction begins in one segment and ends in another
+        var topic = store.create("orders", 1, SHORT_SEGMENTS);
+        append(log(topic, 0), TestStore.transactional(7, 0, "aborted"), 0);
+        var marker = new EndTransactionMarker(ControlRecordType.ABORT, 0);
+        var abort = MemoryRecords.withEndTransactionMarker(0, store.time.milliseconds(), 0, 7, (short) 0, marker);
+        done(TestStore.write(log(topic, 0), abort.buffer(), AppendOrigin.COORDINATOR, 0));
+        append(log(topic, 0), "a");
+        store.store().resting.restAll();
+        var index = store.segment(topic, 1, ".txnindex");
+
+        // When
+        var entry = Files.readAllBytes(index);
+        entry[9] ^= 1;
+        Files.write(index, entry);
+        if (deleted) {
+            Files.delete(index);
+        }
+        if (restarted) {
+            store.restart();
+            log(topic, 0).advanceHighWatermark(3);
+        }
+
+        // Then
+        var read = done(log(topic, 0).read(new ReadRequest(0, 1000, true, Isolation.READ_COMMITTED)));
+        assertEquals(List.of(new ReadResult.AbortedTxn(7, 0)), read.aborted());
+    }
+
+    @Test
+    void comparesManyLogsWithTheirFilesIfTheTableLostItsLastChanges() throws IOException {
+        // Given
+        var topic = store.create("orders", 6000, Map.of());
+        append(log(topic, 0), "a");
+        store.restart();
+        var outdated = store.table.get(topic.partition(0)).orElseThrow();
+        store.trim(topic, 1);
+        store.stop();
+
+        // When
+        store.table.put(topic.partition(0), outdated);
+        store.table.intact = false;
+        store.reopen();
+
+        // Then
+        assertEquals(1, log(topic, 0).startOffset());
     }
 
     @Test

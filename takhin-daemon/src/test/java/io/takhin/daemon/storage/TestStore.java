@@ -12,7 +12,6 @@ import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.PartitionLog;
-import io.takhin.daemon.port.log.PartitionTable;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -54,7 +53,7 @@ public final class TestStore implements AutoCloseable {
     int openMax = 10_000;
 
     /** Keeps its entries over restarts, as a stored table does. */
-    final PartitionTable table = new KeptTable();
+    final KeptTable table = new KeptTable();
 
     TestStore(Path directory) throws IOException {
         this.directory = directory;

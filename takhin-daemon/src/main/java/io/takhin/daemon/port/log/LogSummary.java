@@ -13,6 +13,7 @@ package io.takhin.daemon.port.log;
  * @param active the last segment
  * @param directoryNanos the modification time of the log's directory, in ns since the epoch. It changes when a segment
  *     is created, replaced or deleted
+ * @param abortsChecksum the checksum of the indexes of aborted transactions, which have none of their own
  */
 public record LogSummary(
         long startOffset,
@@ -26,11 +27,12 @@ public record LogSummary(
         boolean hasProducers,
         Oldest oldest,
         Active active,
-        long directoryNanos) {
+        long directoryNanos,
+        int abortsChecksum) {
 
     /** A partition that has never had a record. It has no directory. */
     public static final LogSummary EMPTY =
-            new LogSummary(0, 0, 0, 0, -1, -1, 0, false, false, new Oldest(0, -1), new Active(0, 0, 0), 0);
+            new LogSummary(0, 0, 0, 0, -1, -1, 0, false, false, new Oldest(0, -1), new Active(0, 0, 0), 0, 0);
 
     /**
      * The first segment of a log.
@@ -60,6 +62,7 @@ public record LogSummary(
                 hasProducers,
                 oldest,
                 newActive,
-                newDirectoryNanos);
+                newDirectoryNanos,
+                abortsChecksum);
     }
 }

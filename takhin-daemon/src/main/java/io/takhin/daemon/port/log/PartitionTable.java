@@ -24,6 +24,9 @@ public interface PartitionTable extends AutoCloseable {
 
     void remove(PartitionId partition);
 
+    /** Whether the table was opened exactly as it had been closed, so that no entry of the last run is outdated. */
+    boolean wasIntact();
+
     /** The number of entries. */
     long size();
 
@@ -51,6 +54,11 @@ public interface PartitionTable extends AutoCloseable {
             @Override
             public void remove(PartitionId partition) {
                 entries.remove(partition);
+            }
+
+            @Override
+            public boolean wasIntact() {
+                return true;
             }
 
             @Override

@@ -6,6 +6,8 @@ import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.storage.verify.AbortIndexes;
+import io.takhin.daemon.storage.verify.PartitionDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,8 @@ public final class Summaries {
                 unified.producerStateManager().producerIdCount() > 0,
                 new LogSummary.Oldest(first.size(), first.largestTimestamp()),
                 new LogSummary.Active(unified.activeSegment().baseOffset(), 0, 0),
-                0);
+                0,
+                AbortIndexes.checksum(PartitionDirectory.list(unified.dir().toPath())));
     }
 
     /** A summary with the present sizes and modification times of its files. */
@@ -59,6 +62,20 @@ public final class Summaries {
             return stamped(summary, directory).equals(summary);
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /**
+     * Makes Kafka rebuild the indexes of a closed log if those of aborted transactions have changed since a summary was
+     * made, although no record was appended.
+     */
+    public static void checkAborts(LogSummary summary, Path directory) throws IOException {
+        var files = PartitionDirectory.list(directory);
+        var segments = files.segments();
+        if (!segments.isEmpty()
+                && segments.getLast().baseOffset() == summary.active().baseOffset()
+                && segments.getLast().logBytes() == summary.active().sizeBytes()) {
+            AbortIndexes.discardUnless(summary.abortsChecksum(), files);
         }
     }
 
