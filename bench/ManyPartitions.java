@@ -1,18 +1,24 @@
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The client of partitions.sh: {@code ManyPartitions BOOTSTRAP create|fill|first|gap PARTITIONS [PID...]}, in topics of at most 100
- * partitions. {@code fill} writes one record to each partition. {@code first} writes to up to 1,000 partitions, one after
- * the other, and prints the 50th and 99th percentile of the time that this takes, in ms. {@code gap} kills the leader of a partition,
+ * The client of partitions.sh: {@code ManyPartitions BOOTSTRAP create|fill|write|read|gap PARTITIONS [PID...]}, in topics of at most 100
+ * partitions. {@code fill} writes one record to each partition. {@code write} writes to up to 500 partitions, one after
+ * the other, and prints the 50th and 99th percentile of the time that this takes, in ms; {@code read} fetches from as many others.
+ * {@code gap} kills the leader of a partition,
  * given the processes of nodes 1 to 3, and prints the seconds until the next record is acknowledged.
  */
 public final class ManyPartitions {
@@ -48,21 +54,34 @@ public final class ManyPartitions {
                     }
                 }
             }
-            case "first" -> {
+            case "write" -> {
                 try (var producer = producer(config)) {
                     // Another topic warms up the connections and the code that does not depend on the partition.
                     for (int n = 0; n < 2000; n++) {
                         producer.send(record("warm", 0)).get();
                     }
                     var ms = new ArrayList<Double>();
-                    for (int n = 0; n < Math.min(1000, partitions); n++) {
+                    for (int n = 0; n < Math.min(1000, partitions); n += 2) {
                         producer.partitionsFor("many-" + n / each);
                         long startNanos = System.nanoTime();
                         producer.send(record("many-" + n / each, n % each)).get();
                         ms.add((System.nanoTime() - startNanos) / 1e6);
                     }
-                    ms.sort(null);
-                    System.out.printf("%.1f, %.1f%n", ms.get(ms.size() / 2), ms.get(ms.size() * 99 / 100));
+                    printPercentiles(ms);
+                }
+            }
+            case "read" -> {
+                var resting = IntStream.range(0, Math.min(1000, partitions) / 2).map(n -> 2 * n + 1)
+                        .mapToObj(n -> new TopicPartition("many-" + n / each, n % each)).toList();
+                var warm = new TopicPartition("warm", 0);
+                Map<String, Object> reading = Map.of("bootstrap.servers", args[0], "fetch.max.wait.ms", 0, "max.partition.fetch.bytes", 1);
+                try (var consumer = new KafkaConsumer<>(reading, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                    consumer.assign(Stream.concat(Stream.of(warm), resting.stream()).toList());
+                    consumer.pause(consumer.assignment());
+                    for (int n = 0; n < 2000; n++) {
+                        readFirst(consumer, warm);
+                    }
+                    printPercentiles(resting.stream().map(partition -> readFirst(consumer, partition)).toList());
                 }
             }
             case "gap" -> {
@@ -77,6 +96,23 @@ public final class ManyPartitions {
             }
             default -> throw new IllegalArgumentException(args[1]);
         }
+    }
+
+    /** Reads the first record of a paused partition, and returns the time for that in ms. */
+    private static double readFirst(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition) {
+        long startNanos = System.nanoTime();
+        consumer.seek(partition, 0);
+        consumer.resume(List.of(partition));
+        if (consumer.poll(Duration.ofMinutes(1)).isEmpty()) {
+            throw new IllegalStateException(partition + " has no record");
+        }
+        consumer.pause(List.of(partition));
+        return (System.nanoTime() - startNanos) / 1e6;
+    }
+
+    private static void printPercentiles(List<Double> ms) {
+        var sorted = ms.stream().sorted().toList();
+        System.out.printf("%.1f, %.1f%n", sorted.get(ms.size() / 2), sorted.get(ms.size() * 99 / 100));
     }
 
     private static KafkaProducer<byte[], byte[]> producer(Map<String, Object> config) {

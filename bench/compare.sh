@@ -16,7 +16,7 @@
 #        trickle idle            CPU time of all nodes, in % of a core: at 200 records per second to 10 partitions, and without clients
 #        limits                  what no broker could exceed here: kcat against a sink that only acknowledges, and synced writes alone
 #        spread clients tls      the scripts of these names
-# In each case a side is warm when three rounds in a row have not lowered its cost by more than 5 %: the CPU time per MB, or the median latency.
+# In each case both sides are warmed until three rounds in a row have lowered the cost of neither by more than 5 %: the CPU time per MB, or the median latency.
 # The load comes from kcat, which needs no warm-up. The page cache is filled first, as on a machine that has been running for a day.
 # takhin syncs to disk before it acknowledges, Kafka only in the cases noted above. Prints each side's first round, every warm round, and the median
 # and the range of the ratios takhin / Kafka. Needs kcat and about 40 GB of disk, to which no other process should write meanwhile.
@@ -158,21 +158,24 @@ measure() {
 
 row() { printf '%-14s %-7s %s\n' "$1" "${2/kafka/$other}" "$3"; }
 
-# warm_up SIDE CASE
+# warm_up CASE: both sides get the same number of rounds, because a cost can stay level for some rounds and then fall again.
 warm_up() {
-  local figures lowest='' flat=0 costs=()
-  while ((flat < 3)); do
-    ((${#costs[@]} < 30)) || die "the cost of $1 is still falling after 30 rounds: ${costs[*]}"
-    figures=$(measure "$1" "$2")
-    costs+=("${figures%% *}")
-    [[ $lowest ]] || row '  first' "$1" "$figures"
-    if [[ ! $lowest ]] || awk "BEGIN { exit !(${costs[-1]} < 0.95 * $lowest) }"; then
-      lowest=${costs[-1]} flat=0
-    else
-      flat=$((flat + 1))
-    fi
+  local side figures cost round
+  local -A lowest=() flat=([kafka]=0 [takhin]=0) costs=()
+  for ((round = 1; flat[kafka] < 3 || flat[takhin] < 3; round++)); do
+    ((round <= 40)) || die "a cost is still falling after 40 rounds: ${costs[*]}"
+    for side in kafka takhin; do
+      figures=$(measure $side "$1")
+      cost=${figures%% *} costs[$side]+=" ${figures%% *}"
+      ((round > 1)) || row '  first' $side "$figures"
+      if ((round == 1)) || awk "BEGIN { exit !($cost < 0.95 * ${lowest[$side]}) }"; then
+        lowest[$side]=$cost flat[$side]=0
+      else
+        flat[$side]=$((flat[$side] + 1))
+      fi
+    done
   done
-  row '  warm-up' "$1" "${costs[*]}"
+  for side in kafka takhin; do row '  warm-up' $side "${costs[$side]# }"; done
 }
 
 # Prints the median and the range of each column of a file.
@@ -198,10 +201,11 @@ compare() {
     [[ $case != consume ]] || write $side "$case"
   done
   if [[ $case == end-to-end ]]; then
+    for side in kafka takhin; do write $side "$case"; done
     half_rate=$(for side in kafka takhin; do timed $side write $side "$case"; done | awk '{printf "%d\n", $2 * 512}' | sort -n | sed -n 1p)
     row '' '' "$half_rate records per second"
   fi
-  for side in kafka takhin; do warm_up $side "$case"; done
+  warm_up "$case"
   for ((round = 1; round <= rounds; round++)); do
     for side in kafka takhin; do
       measure $side "$case" >"$bench_dir/$side"
@@ -227,11 +231,13 @@ write_like_nodes() {
 }
 
 limits() {
-  local sink_bootstrap=unused none_pids=($$)
+  local sink_bootstrap=unused none_pids=($$) sink disk
   row limits '' MB/s
   # librdkafka has a broker for tests, which runs in the client's process.
-  row '' sink "$(timed none write sink large-1k -X test.mock.num.brokers=3 2>/dev/null | cut -d ' ' -f 2)"
-  row '' disk "$(timed none write_like_nodes | cut -d ' ' -f 2)"
+  sink=$(timed none write sink large-1k -X test.mock.num.brokers=3 2>/dev/null | cut -d ' ' -f 2)
+  disk=$(timed none write_like_nodes | cut -d ' ' -f 2)
+  row '' sink "$sink"
+  row '' disk "$disk"
   rm "$bench_dir"/*-log?
 }
 

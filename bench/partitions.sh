@@ -133,7 +133,8 @@ run() {
   restart TERM
   measure_idle
   [[ $side == kafka ]] || measure_commands
-  note 'write to a resting partition: p50 and p99, ms' "$(client first "$partitions")"
+  note 'write to a resting partition: p50 and p99, ms' "$(client write "$partitions")"
+  note 'read from a resting partition: p50 and p99, ms' "$(client read "$partitions")"
   for _ in 1 2 3; do write; done
   note 'throughput to 6 other partitions, MB/s' "$(timed write | awk -v mib=$mib '{printf "%d", mib / $1}')"
   note 'gap after a killed leader, s' "$(client gap "$partitions" "${pids[@]}")"
