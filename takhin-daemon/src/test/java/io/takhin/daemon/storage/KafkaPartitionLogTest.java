@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage;
 
+import java.time.Duration;
 import static io.takhin.daemon.storage.TestStore.append;
 import static io.takhin.daemon.storage.TestStore.batch;
 import static io.takhin.daemon.storage.TestStore.batchAt;
@@ -222,6 +223,25 @@ class KafkaPartitionLogTest {
         assertEquals(6, log.highWatermark());
         assertEquals(6, append(log, batch("new")).baseOffset());
         assertEquals(List.of("4=a2", "5=b2", "6=new"), valuesFrom(log, 4));
+    }
+
+    @Test
+    void rollsASmallSegmentByTimeAfterAMinuteAlthoughItsLogWasReopened() throws Exception {
+        // Given a clock that agrees with the file system's
+        store.time.advanceMs(System.currentTimeMillis() - store.time.milliseconds());
+        var topic = store.create("t", 1, Map.of("segment.ms", "1000"));
+        append(store.log(topic), batchAt(store.time.milliseconds(), "a"));
+        store.time.advanceMs(2000);
+        append(store.log(topic), batchAt(store.time.milliseconds(), "b"));
+        assertEquals(1, store.segments(topic).size());
+
+        // When
+        store.time.advanceMs(Duration.ofMinutes(10).toMillis());
+        store.restart();
+        append(store.log(topic), batchAt(store.time.milliseconds(), "c"));
+
+        // Then
+        assertEquals(2, store.segments(topic).size());
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.takhin.daemon.storage.segment;
 
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.Files;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -86,7 +88,13 @@ public final class ReleasableSegment extends LogSegment {
         this.indexBytesMax = config.maxIndexSize;
         this.recovering = recovering;
         this.time = time;
-        this.createdMs = time.milliseconds();
+        this.createdMs = records.sizeInBytes() == 0 ? time.milliseconds() : createdMs(records.file(), time);
+    }
+
+    /** The age of a segment must not start again when its log is reopened, or it might never be rolled. */
+    private static long createdMs(File file, Time time) throws IOException {
+        var attributes = Files.readAttributes(file.toPath(), BasicFileAttributes.class);
+        return Math.min(attributes.creationTime().toMillis(), time.milliseconds());
     }
 
     /**
