@@ -296,6 +296,7 @@ final class KafkaServer implements AutoCloseable {
                 records,
                 rules,
                 both.groupAdmin(),
+                configuration.groups().offsetsRetention(),
                 memory.largeBatches(),
                 new SourceTokens(System::nanoTime),
                 DecompressedSize::exceeds,

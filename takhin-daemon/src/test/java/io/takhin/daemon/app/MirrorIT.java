@@ -1349,6 +1349,7 @@ class MirrorIT {
             other.await("gone", State.CURRENT);
         }
         other.await("gone", State.FAILING);
+        readHere("tried", "gone");
         assertContains(
                 assertThrows(TakhinException.class, () -> other.promote(false, "gone"))
                         .getMessage(),
@@ -1361,6 +1362,7 @@ class MirrorIT {
 
         // Then
         assertContains(repeated, "topics that were promoted before could not be compared with the source");
+        assertContains(warnings, "group tried: it has had members here, so it continues from its own offsets");
         assertContains(warnings, "gone-0 lacks whatever the source had from offset 2 on");
         assertContains(warnings, "gone-109 lacks whatever the source had from offset 0 on");
         assertContains(warnings, "aborted the open transaction of the source's producer 7");

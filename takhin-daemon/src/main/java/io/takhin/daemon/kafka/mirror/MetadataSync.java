@@ -62,7 +62,19 @@ final class MetadataSync {
             List<String> conflicts,
             List<String> notes) {}
 
-    private record Last(long completeMs, long failingSinceMs, Result result) {}
+    private record Last(long completeMs, long failingSinceMs, Result result) {
+
+        /** A run that has not reached the consumer groups keeps what is known of them, for a forced promotion. */
+        Last next(Result run, long startMs) {
+            if (run.failure == null) {
+                return new Last(startMs, -1, run);
+            }
+            return new Last(
+                    completeMs,
+                    failingSinceMs < 0 ? startMs : failingSinceMs,
+                    run.groups.isEmpty() ? new Result(result.groups, run.conflicts, run.notes, run.failure) : run);
+        }
+    }
 
     private final Mirror started;
     private final MirrorPorts ports;
@@ -148,9 +160,7 @@ final class MetadataSync {
                 return yielded.get();
             });
             if (only.isEmpty() && !yielded.get()) {
-                last = result.failure == null
-                        ? new Last(startMs, -1, result)
-                        : new Last(last.completeMs, last.failingSinceMs < 0 ? startMs : last.failingSinceMs, result);
+                last = last.next(result, startMs);
             }
             return result;
         } finally {

@@ -33,6 +33,7 @@ import org.apache.kafka.common.config.TopicConfig;
  * What the mirrors of a node work with.
  *
  * @param records writes and reads records, and counts them
+ * @param offsetsRetention how long this cluster keeps an offset that is not committed again
  * @param memory limits the responses of all sources together
  * @param aborts ends an open transaction that no coordinator knows
  */
@@ -41,6 +42,7 @@ public record MirrorPorts(
         RecordBatches records,
         TopicConfigRules rules,
         ConsumerGroupAdmin groups,
+        Duration offsetsRetention,
         BytePool memory,
         SourceTokens tokens,
         DecompressionLimit decompression,

@@ -57,7 +57,7 @@ final class OffsetUpdate {
      *
      * @param detached the mirrored topics that the source hides, or whose name another topic has there now
      * @param joined the groups that have had members here, by name
-     * @param written what was last written or found equal, by consumer group; thread-safe
+     * @param written what was last committed, by consumer group; thread-safe
      */
     record Round(
             Mirror mirror,
@@ -67,7 +67,7 @@ final class OffsetUpdate {
             Set<String> promoting,
             Map<String, ConsumerGroupAdmin.Group> joined,
             CopyBounds bounds,
-            Map<String, Map<PartitionId, Long>> written) {}
+            Map<String, WrittenOffsets> written) {}
 
     OffsetUpdate(MirrorPorts ports, Round round, ListedGroup listed) {
         this.ports = ports;
@@ -143,15 +143,20 @@ final class OffsetUpdate {
                         + " here, but none at the source; to follow again, delete the group here";
             }
         }
-        var last = round.written.computeIfAbsent(name, _ -> new HashMap<>());
+        var last = round.written.computeIfAbsent(name, _ -> new WrittenOffsets());
+        long nowMs = System.currentTimeMillis();
         var changes = new HashMap<PartitionId, Committed>();
         for (var entry : wanted.entrySet()) {
             var local = here.get(entry.getValue().partition());
-            var before = last.get(entry.getKey());
+            var before = last.offset(entry.getKey());
             if (entry.getValue().equals(local)) {
-                last.put(entry.getKey(), entry.getValue().offset());
+                if (!last.isFresh(entry.getKey(), entry.getValue().offset(), ports.offsetsRetention(), nowMs)) {
+                    changes.put(entry.getKey(), entry.getValue());
+                }
             } else if (local == null
-                    || (before == null ? local.offset() <= entry.getValue().offset() : local.offset() == before)) {
+                    || (before.isEmpty()
+                            ? local.offset() <= entry.getValue().offset()
+                            : local.offset() == before.getAsLong())) {
                 changes.put(entry.getKey(), entry.getValue());
             } else {
                 return leftAlone(
@@ -162,7 +167,7 @@ final class OffsetUpdate {
                         here);
             }
         }
-        commit(changes, last);
+        commit(changes, last, nowMs);
         return Optional.of(new Result(name, State.FOLLOWED, problem != null || idle ? problem : ACTIVE));
     }
 
@@ -213,7 +218,7 @@ final class OffsetUpdate {
         return "offsets " + from.offset() + " to " + (to.offset() - 1) + " of " + text(from.partition());
     }
 
-    private void commit(Map<PartitionId, Committed> changes, Map<PartitionId, Long> last) throws IOException {
+    private void commit(Map<PartitionId, Committed> changes, WrittenOffsets last, long nowMs) throws IOException {
         var image = ports.backend().metadata();
         changes.keySet()
                 .removeIf(id -> image.topic(id.topicId())
@@ -221,9 +226,9 @@ final class OffsetUpdate {
                         .isEmpty());
         if (!changes.isEmpty()) {
             // The outcome may be unknown.
-            last.keySet().removeAll(changes.keySet());
+            last.forget(changes.keySet());
             MirrorPorts.done(ports.groups().commit(name, List.copyOf(changes.values()), MirrorPorts.TIMEOUT));
-            changes.forEach((id, offset) -> last.put(id, offset.offset()));
+            changes.forEach((id, offset) -> last.put(id, offset.offset(), nowMs));
         }
     }
 

@@ -121,7 +121,9 @@ final class Promotion {
             ends = quietEnds(source, topics);
         } catch (IOException e) {
             obstacle("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
-            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again");
+            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again;"
+                    + " takhin mirror status names those whose offsets did not follow");
+            warnOfJoinedGroups(topics);
             copied = ports.ends(topics);
             copied.forEach(
                     (name, end) -> warnings.add(name + " lacks whatever the source had from offset " + end + " on"));
@@ -152,6 +154,23 @@ final class Promotion {
         }
         copyOffsets(topics);
         return ends;
+    }
+
+    /** A consumer group that was only tried here would continue from the offsets of that trial. */
+    private void warnOfJoinedGroups(List<TopicState> topics) {
+        var names = topics.stream().map(TopicState::name).collect(Collectors.toSet());
+        try {
+            for (var group : MirrorPorts.done(ports.groups().list(MirrorPorts.TIMEOUT))) {
+                if (group.joined()
+                        && SourceConsumerGroups.topicsHere(ports, group.name()).anyMatch(names::contains)) {
+                    warnings.add("group " + group.name() + ": it has had members here, so it continues from its own"
+                            + " offsets and not from those at the source; unless it has moved here, it may skip or"
+                            + " repeat records: check takhin group lag before you start it");
+                }
+            }
+        } catch (IOException e) {
+            warnings.add("the consumer groups here could not be checked for offsets of their own: " + e.getMessage());
+        }
     }
 
     private void refuseStops(List<MirrorStop> stops, List<TopicState> topics) {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.mirror;
 
+import java.util.stream.Stream;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.Mirror;
@@ -35,7 +36,7 @@ final class SourceConsumerGroups {
     static SortedMap<String, SourceGroup> list(
             SourceCluster source, SourceLayout layout, String expression, Consumer<String> failures, Notes notes) {
         var groups = new TreeMap<String, SourceGroup>();
-        var pattern = Pattern.compile(expression);
+        var pattern = pattern(expression);
         if (!expression.isEmpty() && layout.lacksCoordinator()) {
             failures.accept("a partition of " + TopicNames.CONSUMER_OFFSETS
                     + " has no leader at the source, so the offsets of its consumer groups can't be read");
@@ -85,7 +86,7 @@ final class SourceConsumerGroups {
         if (topics.isEmpty() || mirror.settings().groups().isEmpty()) {
             return List.of();
         }
-        var pattern = Pattern.compile(mirror.settings().groups());
+        var pattern = pattern(mirror.settings().groups());
         var states = new TreeMap<String, State>();
         for (var group : MirrorPorts.done(ports.groups().list(MirrorPorts.TIMEOUT))) {
             var name = group.name();
@@ -93,10 +94,7 @@ final class SourceConsumerGroups {
                     && !listed.contains(name)
                     && pattern.matcher(name).matches()
                     && !yields.getAsBoolean()) {
-                var read = MirrorPorts.done(ports.groups().offsets(name, MirrorPorts.TIMEOUT)).stream()
-                        .map(offset -> offset.partition().topic())
-                        .filter(topics::contains)
-                        .toList();
+                var read = topicsHere(ports, name).filter(topics::contains).toList();
                 if (!read.isEmpty()) {
                     boolean related = promoting.isEmpty() || read.stream().anyMatch(promoting::contains);
                     states.put(name, related ? State.FAILED : State.LOCAL);
@@ -106,5 +104,16 @@ final class SourceConsumerGroups {
         return SourcePermissions.hiddenGroups(source, List.copyOf(states.keySet())).stream()
                 .map(name -> new Result(name, states.getOrDefault(name, State.FAILED), HIDDEN))
                 .toList();
+    }
+
+    /** The topic of each offset that a consumer group has in this cluster. */
+    static Stream<String> topicsHere(MirrorPorts ports, String group) throws IOException {
+        return MirrorPorts.done(ports.groups().offsets(group, MirrorPorts.TIMEOUT)).stream()
+                .map(offset -> offset.partition().topic());
+    }
+
+    /** The name of a consumer group may contain line breaks. */
+    private static Pattern pattern(String expression) {
+        return Pattern.compile(expression, Pattern.DOTALL);
     }
 }

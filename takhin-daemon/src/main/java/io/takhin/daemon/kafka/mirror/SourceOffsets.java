@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.mirror;
 
-import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.Mirror;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.mirror.OffsetUpdate.Round;
@@ -34,8 +33,8 @@ final class SourceOffsets {
     private static final int LANES_MAX = 8;
     private static final int GROUPS_PER_BATCH = 25;
 
-    /** What was last written or found equal, by consumer group. */
-    private final Map<String, Map<PartitionId, Long>> written = new ConcurrentHashMap<>();
+    /** What was last committed, by consumer group. */
+    private final Map<String, WrittenOffsets> written = new ConcurrentHashMap<>();
 
     private final MirrorPorts ports;
     private final List<SourceCluster> lanes;
