@@ -104,7 +104,7 @@ final class ClientConfig {
                 get("ssl.endpoint.identification.algorithm", "https").isEmpty());
     }
 
-    /** A trust store's certificates, or a key store's first key with its certificates, as PEM text. */
+    /** A trust store's certificates, or a key store's only key with its certificates, as PEM text. */
     private String store(String prefix, boolean withKey) throws IOException, GeneralSecurityException {
         var location = get(prefix + ".location", "");
         var type = get(prefix + ".type", "JKS");
@@ -121,7 +121,11 @@ final class ClientConfig {
         for (var alias : Collections.list(store.aliases())) {
             if (!withKey) {
                 text.append(pem(store.getCertificate(alias)));
-            } else if (store.isKeyEntry(alias) && text.isEmpty()) {
+            } else if (store.isKeyEntry(alias)) {
+                if (!text.isEmpty()) {
+                    throw new IllegalArgumentException(location
+                            + " has several keys, and a mirror can't choose one: use a key store with one key");
+                }
                 Key key = store.getKey(alias, keyPassword.toCharArray());
                 text.append(pem("PRIVATE KEY", key.getEncoded()));
                 for (var certificate : store.getCertificateChain(alias)) {

@@ -101,6 +101,14 @@ class ClientConfigTest {
         // Then
         assertEquals(Pem.certificates(tls.cas()), Pem.certificates(tls.certificate()));
         assertEquals("EC", Pem.key(tls.key()).getAlgorithm());
+
+        // When a certificate is in the file itself, where its lines are joined
+        var inline = read("security.protocol=SSL\nssl.truststore.certificates="
+                        + tls.cas().replaceAll("\\R", " "))
+                .tls();
+
+        // Then
+        assertEquals(Pem.certificates(tls.cas()), Pem.certificates(inline.cas()));
     }
 
     @Test

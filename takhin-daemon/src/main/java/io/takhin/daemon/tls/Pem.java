@@ -13,7 +13,6 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -23,7 +22,7 @@ import java.util.stream.Collectors;
 public final class Pem {
 
     private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----");
+            Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]+)-----END CERTIFICATE-----");
 
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
@@ -32,9 +31,13 @@ public final class Pem {
 
     private Pem() {}
 
-    /** The certificates in a text, at least one; other blocks are ignored. */
+    /** The certificates in a text, at least one; other blocks are ignored. Spaces may stand for line breaks. */
     public static List<X509Certificate> certificates(String text) {
-        var blocks = CERTIFICATE.matcher(text).results().map(MatchResult::group).collect(Collectors.joining("\n"));
+        var blocks = CERTIFICATE
+                .matcher(text)
+                .results()
+                .map(found -> block("CERTIFICATE", Base64.getMimeDecoder().decode(found.group(1))))
+                .collect(Collectors.joining());
         if (blocks.isEmpty()) {
             throw new IllegalArgumentException("no PEM certificate found");
         }
