@@ -121,8 +121,8 @@ final class Promotion {
             ends = quietEnds(source, topics);
         } catch (IOException e) {
             obstacle("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
-            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again;"
-                    + " takhin mirror status names those whose offsets did not follow");
+            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again");
+            warnOfLastUpdate();
             warnOfJoinedGroups(topics);
             copied = ports.ends(topics);
             copied.forEach(
@@ -156,7 +156,21 @@ final class Promotion {
         return ends;
     }
 
-    /** A consumer group that was only tried here would continue from the offsets of that trial. */
+    /** The notes of the last update name the consumer groups whose offsets did not follow. */
+    private void warnOfLastUpdate() {
+        mirrors
+                .callAll(new MirrorRequest.Status(mirror.name()), MirrorRequest.NodeReport.class, timeout.dividedBy(6))
+                .values()
+                .stream()
+                .flatMap(report -> Stream.ofNullable(report.sync()))
+                .flatMap(sync -> sync.notes().stream())
+                .forEach(note -> warnings.add("at the last update: " + note));
+    }
+
+    /**
+     * A new metadata leader has no notes. A consumer group that was only tried here would continue from the offsets of
+     * that trial.
+     */
     private void warnOfJoinedGroups(List<TopicState> topics) {
         var names = topics.stream().map(TopicState::name).collect(Collectors.toSet());
         try {

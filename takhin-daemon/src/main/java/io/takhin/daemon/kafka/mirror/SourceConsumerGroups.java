@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.mirror;
 
-import java.util.stream.Stream;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.Mirror;
@@ -16,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
