@@ -67,7 +67,7 @@ record MetadataChange<T>(
                             new MetadataCommand.AlterConfigs(found.id(), change.set(), change.remove()));
                 }),
                 (_, after) -> after.topic(topic).orElseThrow(),
-                PartitionCapacity.partitionsFor(change.set()) > 0);
+                PartitionCapacity.partitionsForChange(change.set()) > 0);
     }
 
     static MetadataChange<TopicState> delete(String topic) {

@@ -19,12 +19,22 @@ public record PartitionCapacity(int partitionsMax, String setting) {
     /** A node that does not report its capacity. */
     public static final PartitionCapacity UNKNOWN = new PartitionCapacity(0, "");
 
-    /** Configs of this length need as much memory as a partition. Usual ones are shorter. */
-    private static final int CONFIG_CHARS_EACH = 1000;
+    /**
+     * Configs of this length need as much memory as a partition: the metadata, the data groups and their snapshots have
+     * copies.
+     */
+    private static final int CONFIG_CHARS_EACH = 100;
+
+    private static final int USUAL_CHANGE_CHARS = 1000;
 
     /** The number of partitions that need as much memory as the configs of a topic. */
     public static int partitionsFor(Map<String, String> configs) {
         return (int) (TopicState.chars(configs) / CONFIG_CHARS_EACH);
+    }
+
+    /** The same for a change of configs. A usual one counts as none, so that a full node accepts a lower retention. */
+    public static int partitionsForChange(Map<String, String> set) {
+        return TopicState.chars(set) < USUAL_CHANGE_CHARS ? 0 : partitionsFor(set);
     }
 
     /**
@@ -50,17 +60,18 @@ public record PartitionCapacity(int partitionsMax, String setting) {
         if (partitionsMax == 0) {
             return Optional.empty();
         }
-        long partitions =
-                more + (hosted == null ? image.partitionCount() : hosted) + image.configChars() / CONFIG_CHARS_EACH;
+        long ofConfigs = image.configChars() / CONFIG_CHARS_EACH;
+        long partitions = more + (hosted == null ? image.partitionCount() : hosted) + ofConfigs;
+        var count = partitions + " partitions" + (ofConfigs == 0 ? "" : " (topic configs count as " + ofConfigs + ")");
         return partitions <= partitionsMax
                 ? Optional.empty()
                 : Optional.of(new Rejection(
                         Rejection.Reason.POLICY_VIOLATION,
                         hosted == null
-                                ? "the cluster would have " + partitions + " partitions, but node " + nodeId
-                                        + " can host only " + partitionsMax + ": " + setting
-                                : "node " + nodeId + " would have " + partitions + " partitions, and can host only "
-                                        + partitionsMax + ": " + setting));
+                                ? "the cluster would have " + count + ", but node " + nodeId + " can host only "
+                                        + partitionsMax + ": " + setting
+                                : "node " + nodeId + " would have " + count + ", and can host only " + partitionsMax
+                                        + ": " + setting));
     }
 
     /**

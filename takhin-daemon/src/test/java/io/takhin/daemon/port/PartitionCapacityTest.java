@@ -33,13 +33,18 @@ class PartitionCapacityTest {
     @Test
     void countsLongConfigsAsPartitions() {
         // Given
-        var configs = Map.of("retention.ms", " ".repeat(2000) + "5");
+        var configs = Map.of("retention.ms", " ".repeat(200) + "5");
 
         // Then
         assertEquals(2, PartitionCapacity.partitionsFor(configs));
         assertEquals(0, PartitionCapacity.partitionsFor(Map.of("retention.ms", "5")));
+        assertEquals(0, PartitionCapacity.partitionsForChange(configs));
+        assertEquals(20, PartitionCapacity.partitionsForChange(Map.of("retention.ms", " ".repeat(2000) + "5")));
         assertTrue(TEN.refusal(1, with(configs), 5).isEmpty());
-        assertTrue(TEN.refusal(1, with(configs), 6).isPresent());
+        assertEquals(
+                "the cluster would have 11 partitions (topic configs count as 2), but node 1 can host only 10: raise"
+                        + " it",
+                TEN.refusal(1, with(configs), 6).orElseThrow().message());
     }
 
     @Test

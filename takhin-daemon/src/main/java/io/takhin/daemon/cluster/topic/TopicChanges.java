@@ -194,7 +194,7 @@ public final class TopicChanges {
     }
 
     public CompletableFuture<Outcome<TopicState>> alter(String name, ConfigChange change, ChangeOptions how) {
-        int memory = PartitionCapacity.partitionsFor(change.set());
+        int memory = PartitionCapacity.partitionsForChange(change.set());
         // Every node has the configs of all topics.
         return memory == 0
                 ? configure(name, change, how)

@@ -69,6 +69,9 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
     /** Minimum size of an index: 85 entries. */
     private static final int INDEX_BYTES_MIN = 1024;
 
+    /** With more different configs than this, their cache starts again. */
+    private static final int SHARED_MAX = 1000;
+
     /** Broker configs that define a topic default, and the topic config that each defines. */
     private static final Map<String, String> BROKER_NAMES =
             brokerNamesOf(ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
@@ -273,7 +276,9 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
             var overrides = new Properties();
             overrides.putAll(configs);
             config = limited(LogConfig.fromProps(now.all, overrides));
-            shared.values().removeIf(reference -> reference.get() == null);
+            if (shared.size() >= SHARED_MAX) {
+                shared.clear();
+            }
             shared.put(Map.copyOf(configs), new WeakReference<>(config));
         }
         return config;
