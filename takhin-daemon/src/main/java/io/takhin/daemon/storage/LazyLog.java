@@ -39,7 +39,10 @@ final class LazyLog implements ReplicaLog {
     private final PartitionId id;
     private volatile @Nullable KafkaReplicaLog open;
 
-    /** The summary while the table does not have it: the log is empty, closing or removed, or the table is full. */
+    /**
+     * The summary while the table does not have it: the log is empty, closing, damaged or removed, or the table is
+     * full.
+     */
     private volatile @Nullable LogSummary held;
 
     private volatile long usedNanos;
@@ -116,12 +119,24 @@ final class LazyLog implements ReplicaLog {
             if (removed) {
                 throw new IOException("the log of partition " + id + " was deleted");
             }
-            log = all.wake(id, ifResting());
+            log = wake();
             opened(log);
         }
         operations++;
         usedNanos = all.nanos();
         return log;
+    }
+
+    /** After a failure the summary leaves the table, so that the next start recovers the log like any other. */
+    private KafkaReplicaLog wake() throws IOException {
+        var summary = ifResting();
+        try {
+            return all.wake(id, summary);
+        } catch (IOException e) {
+            held = summary.orElse(null);
+            all.table().remove(id);
+            throw e;
+        }
     }
 
     private synchronized void release() {

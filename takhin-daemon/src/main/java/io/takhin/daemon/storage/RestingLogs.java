@@ -14,6 +14,7 @@ import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.KafkaReplicaLog;
 import io.takhin.daemon.storage.log.Summaries;
 import io.takhin.daemon.storage.recover.LastShutdown;
+import io.takhin.daemon.storage.recover.LogRecovery;
 import io.takhin.daemon.storage.verify.CorruptLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -182,6 +183,7 @@ final class RestingLogs {
             return created;
         }
         try {
+            LogRecovery.refuseLoss(store.opener.directory(topic(id), id));
             var checkpoint = store.files.lastRun(id);
             long start = summary.map(LogSummary::startOffset).orElse(checkpoint.startOffset());
             long end = summary.map(LogSummary::endOffset).orElse(checkpoint.recoveryPoint());

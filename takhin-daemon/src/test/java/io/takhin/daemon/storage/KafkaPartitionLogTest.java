@@ -1,6 +1,5 @@
 package io.takhin.daemon.storage;
 
-import java.time.Duration;
 import static io.takhin.daemon.storage.TestStore.append;
 import static io.takhin.daemon.storage.TestStore.batch;
 import static io.takhin.daemon.storage.TestStore.batchAt;
@@ -26,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;

@@ -20,10 +20,13 @@ import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.testing.SmallDisks;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -474,6 +477,30 @@ class RestingLogsTest {
         }
         // Then
         assertEquals(Set.of(topic.partition(0)), store.store().damages().keySet());
+    }
+
+    @Test
+    void acceptsTheLossOfRecordsOfOneAmongManyLogsAtTheNextStart() throws IOException {
+        // Given
+        var topic = store.create("orders", 6000, Map.of());
+        append(log(topic, 0), "a");
+        long firstBytes = log(topic, 0).sizeBytes();
+        append(log(topic, 0), "b");
+        store.stop();
+        try (var segment = FileChannel.open(store.segment(topic, 0, ".log"), StandardOpenOption.WRITE)) {
+            segment.truncate(firstBytes);
+        }
+        store.reopen();
+        assertThrows(UncheckedIOException.class, () -> OpenLog.of(log(topic, 0)));
+        // When
+        Files.createFile(store.directory(topic).resolve("accept-loss"));
+        assertThrows(UncheckedIOException.class, () -> OpenLog.of(log(topic, 0)));
+        assertEquals(2, log(topic, 0).endOffset());
+        store.restart();
+        // Then
+        assertEquals(Map.of(), store.store().damages());
+        assertEquals(1, log(topic, 0).endOffset());
+        append(log(topic, 0), "c");
     }
 
     @Test

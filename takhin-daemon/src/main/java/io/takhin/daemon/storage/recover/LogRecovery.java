@@ -65,6 +65,19 @@ public final class LogRecovery {
         }
     }
 
+    /**
+     * Keeps the operator's acceptance of a loss for the next start, because a running node has told clients of those
+     * records.
+     *
+     * @throws CorruptLogException if a partition's directory has one
+     */
+    public static void refuseLoss(Path directory) throws CorruptLogException {
+        var file = directory.resolve(ACCEPT_LOSS_FILE);
+        if (Files.exists(file)) {
+            throw new CorruptLogException(directory, "restart the node, so that " + file + " takes effect");
+        }
+    }
+
     private void run() throws IOException {
         if (segments.isEmpty()) {
             if (lastRun.recoveryPoint() > 0) {
