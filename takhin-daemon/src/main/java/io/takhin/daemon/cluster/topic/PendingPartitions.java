@@ -6,11 +6,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
  * Admits this node's requests for new partitions. Each is checked together with those in flight, which the metadata
- * does not show yet; otherwise concurrent requests would all pass the check of the capacity. Thread-safe.
+ * does not show yet; otherwise concurrent requests would all pass the check of the capacity. Other nodes may have as
+ * many in flight, so near the limit each runs one at a time, and together they exceed it by at most one request of each
+ * other node. Thread-safe.
  */
 final class PendingPartitions {
 
@@ -20,11 +23,13 @@ final class PendingPartitions {
     }
 
     private final Capacity capacity;
+    private final IntSupplier nodes;
 
     /** The partitions of each request in flight, by its end. Guarded by {@code this}. */
     private final Map<CompletableFuture<Void>, Integer> pending = new HashMap<>();
 
-    PendingPartitions(Capacity capacity) {
+    PendingPartitions(Capacity capacity, IntSupplier nodes) {
+        this.nodes = nodes;
         this.capacity = capacity;
     }
 
@@ -40,8 +45,9 @@ final class PendingPartitions {
             if (refusal.isPresent()) {
                 return CompletableFuture.completedFuture(new Outcome.Rejected<>(refusal.get()));
             }
-            int all = partitions
-                    + pending.values().stream().mapToInt(Integer::intValue).sum();
+            long own = partitions
+                    + pending.values().stream().mapToLong(Integer::longValue).sum();
+            int all = Math.clamp(own * nodes.getAsInt(), 0, Integer.MAX_VALUE / 2);
             if (!pending.isEmpty() && capacity.refusal(all, Integer.MAX_VALUE).isPresent()) {
                 return CompletableFuture.allOf(pending.keySet().toArray(CompletableFuture[]::new))
                         .thenCompose(_ -> admit(partitions, replicas, request));

@@ -82,7 +82,7 @@ public final class TopicChanges {
             Placement cluster,
             IdSource ids) {
         this.ids = ids;
-        this.pending = new PendingPartitions(cluster::capacityRefusal);
+        this.pending = new PendingPartitions(cluster::capacityRefusal, this::voters);
         this.chooser = new DataGroupChooser(metadata, placement, cluster);
         this.space = ports.space();
         this.options = options;

@@ -17,8 +17,9 @@ class PendingPartitionsTest {
     private static final Rejection FULL = new Rejection(Rejection.Reason.POLICY_VIOLATION, "full");
 
     private int created;
+    private int nodes = 1;
     private final PendingPartitions pending =
-            new PendingPartitions((more, _) -> Optional.of(FULL).filter(_ -> created + more > 10));
+            new PendingPartitions((more, _) -> Optional.of(FULL).filter(_ -> created + more > 10), () -> nodes);
     private final List<CompletableFuture<Outcome<Boolean>>> started = new ArrayList<>();
 
     private CompletableFuture<Outcome<Boolean>> create(int partitions) {
@@ -42,6 +43,20 @@ class PendingPartitionsTest {
         // Then
         assertInstanceOf(Outcome.Rejected.class, second.resultNow());
         assertEquals(1, started.size());
+    }
+
+    @Test
+    void leavesRoomForTheRequestsOfOtherNodes() {
+        // Given
+        nodes = 3;
+
+        // When
+        var _ = create(2);
+        var _ = create(1);
+        var _ = create(1);
+
+        // Then
+        assertEquals(2, started.size());
     }
 
     @Test
