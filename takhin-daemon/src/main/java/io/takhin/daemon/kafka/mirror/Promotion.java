@@ -158,19 +158,22 @@ final class Promotion {
 
     /** The notes of the last update name the consumer groups whose offsets did not follow. */
     private void warnOfLastUpdate() {
-        mirrors
+        var last = mirrors
                 .callAll(new MirrorRequest.Status(mirror.name()), MirrorRequest.NodeReport.class, timeout.dividedBy(6))
                 .values()
                 .stream()
                 .flatMap(report -> Stream.ofNullable(report.sync()))
-                .flatMap(sync -> sync.notes().stream())
-                .forEach(note -> warnings.add("at the last update: " + note));
+                .filter(sync -> sync.ageMs() != null)
+                .findAny();
+        last.ifPresentOrElse(
+                sync -> sync.notes().forEach(note -> warnings.add("at the last update: " + note)),
+                () -> warnings.add(
+                        "the metadata leader has not completed an update since its election, so it is unknown whether"
+                            + " offsets were changed here; a group whose offsets were may skip records: check takhin"
+                            + " group lag before you start it"));
     }
 
-    /**
-     * A new metadata leader has no notes. A consumer group that was only tried here would continue from the offsets of
-     * that trial.
-     */
+    /** A consumer group that was only tried here would continue from the offsets of that trial. */
     private void warnOfJoinedGroups(List<TopicState> topics) {
         var names = topics.stream().map(TopicState::name).collect(Collectors.toSet());
         try {
