@@ -88,11 +88,11 @@ final class MetadataSync {
     private final SourceSecurity security;
     private volatile Last last = new Last(-1, -1, new Result(List.of(), List.of(), List.of(), null));
 
-    MetadataSync(Mirror mirror, MirrorPorts ports) {
+    MetadataSync(Mirror mirror, MirrorPorts ports, Map<String, WrittenOffsets> written) {
         this.started = mirror;
         this.ports = ports;
         this.source = new SourceCluster(mirror, ports);
-        this.offsets = new SourceOffsets(mirror, ports);
+        this.offsets = new SourceOffsets(mirror, ports, written);
         this.security = new SourceSecurity(ports);
     }
 

@@ -44,6 +44,9 @@ public final class Mirrors implements AutoCloseable {
     private final Map<String, MirrorWorker> workers = new ConcurrentHashMap<>();
     private final Map<String, MetadataSync> syncs = new ConcurrentHashMap<>();
 
+    /** What this node has committed as the metadata leader, by mirror and consumer group. It outlasts a new login. */
+    private final Map<String, Map<String, WrittenOffsets>> written = new ConcurrentHashMap<>();
+
     /** The runs that operators have requested, by id, until shortly after their end. */
     private final Map<String, CompletableFuture<MetadataSync.Result>> requested = new ConcurrentHashMap<>();
 
@@ -108,6 +111,7 @@ public final class Mirrors implements AutoCloseable {
                 sync.close();
             }
         });
+        written.keySet().removeIf(name -> !leads || control.mirror(name).isEmpty());
         for (var mirror : control.allMirrors()) {
             if (!mirror.paused() && !workers.containsKey(mirror.name())) {
                 var worker = new MirrorWorker(mirror, ports);
@@ -115,7 +119,8 @@ public final class Mirrors implements AutoCloseable {
                 thread("takhin-mirror-" + mirror.name(), worker::run);
             }
             if (leads && !syncs.containsKey(mirror.name())) {
-                var sync = new MetadataSync(mirror, ports);
+                var sync = new MetadataSync(
+                        mirror, ports, written.computeIfAbsent(mirror.name(), _ -> new ConcurrentHashMap<>()));
                 syncs.put(mirror.name(), sync);
                 thread("takhin-mirror-sync-" + mirror.name(), sync::run);
             }

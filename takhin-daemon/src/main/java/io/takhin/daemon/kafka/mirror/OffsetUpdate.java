@@ -57,7 +57,7 @@ final class OffsetUpdate {
      *
      * @param detached the mirrored topics that the source hides, or whose name another topic has there now
      * @param joined the groups that have had members here, by name
-     * @param written what was last committed, by consumer group; thread-safe
+     * @param written what was last committed or found equal, by consumer group; thread-safe
      */
     record Round(
             Mirror mirror,
@@ -150,7 +150,10 @@ final class OffsetUpdate {
             var local = here.get(entry.getValue().partition());
             var before = last.offset(entry.getKey());
             if (entry.getValue().equals(local)) {
-                if (!last.isFresh(entry.getKey(), entry.getValue().offset(), ports.offsetsRetention(), nowMs)) {
+                boolean lastChance =
+                        round.promoting.contains(entry.getValue().partition().topic());
+                if (last.foundEqual(
+                        entry.getKey(), entry.getValue().offset(), lastChance, ports.offsetsRetention(), nowMs)) {
                     changes.put(entry.getKey(), entry.getValue());
                 }
             } else if (local == null
@@ -228,7 +231,7 @@ final class OffsetUpdate {
             // The outcome may be unknown.
             last.forget(changes.keySet());
             MirrorPorts.done(ports.groups().commit(name, List.copyOf(changes.values()), MirrorPorts.TIMEOUT));
-            changes.forEach((id, offset) -> last.put(id, offset.offset(), nowMs));
+            changes.forEach((id, offset) -> last.committed(id, offset.offset(), nowMs));
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
@@ -33,8 +32,8 @@ final class SourceOffsets {
     private static final int LANES_MAX = 8;
     private static final int GROUPS_PER_BATCH = 25;
 
-    /** What was last committed, by consumer group. */
-    private final Map<String, WrittenOffsets> written = new ConcurrentHashMap<>();
+    /** What was last committed or found equal, by consumer group; thread-safe. */
+    private final Map<String, WrittenOffsets> written;
 
     private final MirrorPorts ports;
     private final List<SourceCluster> lanes;
@@ -59,7 +58,8 @@ final class SourceOffsets {
         FAILED
     }
 
-    SourceOffsets(Mirror mirror, MirrorPorts ports) {
+    SourceOffsets(Mirror mirror, MirrorPorts ports, Map<String, WrittenOffsets> written) {
+        this.written = written;
         this.ports = ports;
         this.lanes = Stream.generate(() -> new SourceCluster(mirror, ports))
                 .limit(LANES_MAX)

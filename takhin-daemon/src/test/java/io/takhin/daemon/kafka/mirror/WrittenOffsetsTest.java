@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WrittenOffsetsTest {
@@ -17,25 +16,19 @@ class WrittenOffsetsTest {
     private final WrittenOffsets written = new WrittenOffsets();
 
     @Test
-    void isFreshForATenthOfTheRetention() {
+    void renewsAnOffsetAfterATenthOfTheRetention() {
         // When
-        written.put(PARTITION, 5, 1000);
+        written.committed(PARTITION, 5, 1000);
 
         // Then
-        assertTrue(written.isFresh(PARTITION, 5, RETENTION, 10_999));
-        assertFalse(written.isFresh(PARTITION, 5, RETENTION, 11_000));
+        assertFalse(written.foundEqual(PARTITION, 5, true, RETENTION, 10_999));
+        assertTrue(written.foundEqual(PARTITION, 5, false, RETENTION, 11_000));
     }
 
     @Test
-    void isNotFreshIfSomebodyElseHasCommittedItOrTheOutcomeIsUnknown() {
-        // Given
-        written.put(PARTITION, 5, 1000);
-        assertFalse(written.isFresh(PARTITION, 6, RETENTION, 1000));
-
-        // When
-        written.forget(List.of(PARTITION));
-
-        // Then
-        assertFalse(written.isFresh(PARTITION, 5, RETENTION, 1000));
+    void renewsAnOffsetOfUnknownAgeAtOnceOnlyForAPromotion() {
+        assertFalse(written.foundEqual(PARTITION, 5, false, RETENTION, 1000));
+        assertTrue(written.foundEqual(PARTITION, 5, true, RETENTION, 1000));
+        assertTrue(written.foundEqual(PARTITION, 5, false, RETENTION, 11_000));
     }
 }
