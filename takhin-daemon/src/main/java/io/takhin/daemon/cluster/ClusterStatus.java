@@ -96,6 +96,14 @@ record ClusterStatus(
         registry.failedLinks()
                 .forEach(link -> problems.add(
                         new NodeCondition.Problem(link.code(), "node " + options.nodeId() + ": " + link.text())));
+        for (var voter : groups.metadata().voters()) {
+            if (monitor.withholdsStatus(voter.id())) {
+                problems.add(new NodeCondition.Problem(
+                        "node-not-serving",
+                        "node " + voter.id() + " takes part in Raft, but does not report to node " + options.nodeId()
+                                + " whether it serves clients; see its log"));
+            }
+        }
         for (var member : monitor.statuses()) {
             // A long election timeout delays what the cluster does about a node that hangs, but not the report.
             if (monitor.silentMs(member.nodeId()) >= RaftOptions.SILENCE_MIN.toMillis() && isMember(member.nodeId())) {

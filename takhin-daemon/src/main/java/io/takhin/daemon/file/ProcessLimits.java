@@ -64,7 +64,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
         long files = 0;
         long filesMax = 0;
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            files = unix.getOpenFileDescriptorCount();
+            files = openFiles(unix);
             filesMax = unix.getMaxFileDescriptorCount();
         }
         return new ProcessLimits(files, filesMax, countMappings(), readMappingsMax());
@@ -73,7 +73,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
     /** Whether this process has used half of its file descriptors. Takes some ms when there are ten thousands. */
     public static boolean filesAreScarce() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                && unix.getOpenFileDescriptorCount() > unix.getMaxFileDescriptorCount() / 2;
+                && openFiles(unix) > unix.getMaxFileDescriptorCount() / 2;
     }
 
     /** The number of connections of clients that this process can serve besides its partitions. */
@@ -81,6 +81,15 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? (int) Math.min(Integer.MAX_VALUE, unix.getMaxFileDescriptorCount() * CONNECTIONS_SHARE)
                 : Integer.MAX_VALUE;
+    }
+
+    /** Counting needs a descriptor itself, and the JDK reports the lack of one as an error. */
+    private static long openFiles(UnixOperatingSystemMXBean unix) {
+        try {
+            return unix.getOpenFileDescriptorCount();
+        } catch (InternalError e) {
+            return unix.getMaxFileDescriptorCount();
+        }
     }
 
     private static long countMappings() {

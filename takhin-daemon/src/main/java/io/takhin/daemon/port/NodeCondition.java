@@ -1,5 +1,6 @@
 package io.takhin.daemon.port;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,6 +17,9 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
 
     /** A node whose listeners do not serve clients yet. */
     public static final NodeCondition STARTING = new NodeCondition(false, List.of());
+
+    /** A busy machine can delay a node's checks of itself for some seconds. */
+    private static final Duration AGE_MAX = Duration.ofSeconds(15);
 
     /** Copies the list. */
     public NodeCondition {
@@ -41,6 +45,16 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
     public NodeCondition with(List<Problem> more) {
         return new NodeCondition(
                 serving, Stream.concat(problems.stream(), more.stream()).toList());
+    }
+
+    /** What this condition says some time after it was determined. An old one says nothing good. */
+    public NodeCondition after(Duration age) {
+        return age.compareTo(AGE_MAX) < 0
+                ? this
+                : with(List.of(new Problem(
+                        "node-not-serving",
+                        "it has not been able to check itself for more than " + AGE_MAX.toSeconds()
+                                + "s; see its log")));
     }
 
     /** Whether it can lead: it serves clients and has enough disk space. */

@@ -1,5 +1,6 @@
 package io.takhin.daemon.resilience;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,29 @@ class HangingNodeIT {
                     health.reasons().stream()
                             .anyMatch(reason -> reason.message().startsWith("node 2 has not answered")),
                     health::toString);
+        }
+    }
+
+    @Test
+    void isReportedByOtherNodesIfItHasNoFileDescriptorLeft() throws Exception {
+        try (var cluster = ServeCluster.start(directory, 3, Map.of());
+                var client = cluster.admin(1)) {
+            // Given
+            var timeout = Duration.ofSeconds(10);
+            ServeCluster.await(
+                    "the cluster is healthy",
+                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
+                            .healthy());
+
+            // When
+            var limit = new ProcessBuilder("prlimit", "--pid", String.valueOf(cluster.pid(2)), "--nofile=20:");
+            assertEquals(0, limit.inheritIO().start().waitFor());
+
+            // Then
+            ServeCluster.await(
+                    "the health names the cause",
+                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout).reasons().stream()
+                            .anyMatch(reason -> reason.message().startsWith("node 2: 20 of 20 file descriptors")));
         }
     }
 }

@@ -25,6 +25,7 @@ import io.takhin.daemon.core.metadata.DataGroupChoice;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicDistribution;
 import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.NodeTime;
 import io.takhin.daemon.port.PartitionCapacity;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     final FeatureLevels levels;
     final VoteDriver votes;
 
+    private final NodeTime time;
     private final RaftOptions options;
     private final RaftPorts ports;
     private final RaftGroups groups;
@@ -75,6 +77,8 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** As of the last poll: determining it reads from the disk, and peers' requests must not wait for that. */
     private volatile NodeCondition condition = NodeCondition.STARTING;
 
+    private volatile long conditionNanos;
+
     private volatile Supplier<Map<String, Long>> placed = Map::of;
 
     /** The tasks of a node. */
@@ -85,6 +89,7 @@ public final class MemberTasks implements TopicChanges.Placement {
             RaftGroups groups,
             PeerRegistry registry,
             Peers peers) {
+        this.time = peers.time();
         this.options = options;
         this.ports = ports;
         this.registry = registry;
@@ -180,7 +185,9 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** The end of the start is reported at once, so that the health of other nodes does not outlast it. */
     private NodeCondition condition() {
         var polled = condition;
-        return polled.serving() ? polled : ports.condition().get();
+        return polled.serving()
+                ? polled.after(Duration.ofNanos(time.nanoTime() - conditionNanos))
+                : ports.condition().get();
     }
 
     /** The status of this node and of the other reachable members. */
@@ -190,7 +197,9 @@ public final class MemberTasks implements TopicChanges.Placement {
 
     /** Polls the peers' status, and updates it with what this node knows as a leader. */
     private void pollMembers() {
-        condition = ports.condition().get().with(registry.failedLinks());
+        var now = ports.condition().get().with(registry.failedLinks());
+        conditionNanos = time.nanoTime();
+        condition = now;
         monitor.followersAnswered(lag.led());
         registry.statusReceived(status());
         registry.updateMembers(own::configuration, monitor.statuses());

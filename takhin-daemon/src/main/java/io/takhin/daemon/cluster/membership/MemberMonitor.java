@@ -33,6 +33,10 @@ public final class MemberMonitor {
     private final Map<Integer, Long> pending = new ConcurrentHashMap<>();
     private final Map<Integer, Long> followed = new ConcurrentHashMap<>();
     private final Map<Integer, Long> refused = new ConcurrentHashMap<>();
+
+    /** When the first status request was sent that a voter has not answered. */
+    private final Map<Integer, Long> unanswered = new ConcurrentHashMap<>();
+
     private final NodeTime time;
     private final long startNanos;
 
@@ -121,6 +125,11 @@ public final class MemberMonitor {
 
     private CompletableFuture<byte[]> request(RaftMember peer, Duration delay) {
         long sentNanos = time.nanoTime() + delay.toNanos();
+        if (group.voters().stream().anyMatch(voter -> voter.id() == peer.id())) {
+            unanswered.putIfAbsent(peer.id(), sentNanos);
+        } else {
+            unanswered.remove(peer.id());
+        }
         return record(peer.id(), sentNanos, peers.queryLater(group.id(), peer, new ReplicaQuery.Status(), delay));
     }
 
@@ -162,6 +171,7 @@ public final class MemberMonitor {
         var status = RecordJson.read(answer, NodeStatus.class, RecordJson.Unknown.IGNORE);
         long now = time.nanoTime();
         boolean steady = answers(id);
+        unanswered.remove(id);
         lastAnswers.compute(id, (_, last) -> new Answer(status, last != null && steady ? last.sinceNanos : now, now));
         followersAnswered(status.led());
         listener.accept(status);
@@ -187,6 +197,12 @@ public final class MemberMonitor {
     public boolean alive(int nodeId) {
         return isThisNode(nodeId)
                 || (hasAnswered(nodeId) && silentMs(nodeId) < aliveNanos / 1_000_000 && !isPortClosed(nodeId));
+    }
+
+    /** Whether a voter replies to its Raft leaders, but has not answered requests for its status for a while. */
+    public boolean withholdsStatus(int nodeId) {
+        var since = unanswered.get(nodeId);
+        return since != null && time.nanoTime() - since > aliveNanos && alive(nodeId);
     }
 
     private boolean answers(int nodeId) {

@@ -19,10 +19,13 @@ import io.takhin.raft.peer.PeerGate;
 import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,11 +39,10 @@ class MemberMonitorTest {
     @TempDir
     Path directory;
 
-    @Test
-    void takesANodeForDeadOnceNobodyListensAtItsAddress() throws IOException {
-        // Given: a node that was reachable a moment ago and has stopped
+    /** Runs a test with the monitor of node 1, whose fellow voter 2 has a port. */
+    private void withMonitor(int otherPort, Duration silenceMax, Consumer<MemberMonitor> test) throws IOException {
         var address = "127.0.0.1:" + FreePorts.next();
-        var voters = Map.of(1, address, 2, "127.0.0.1:" + FreePorts.next());
+        var voters = Map.of(1, address, 2, "127.0.0.1:" + otherPort);
         var options = new RaftOptions(
                 1, address, address, CLUSTER, 1, voters, directory, 2, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
         NodeIdentity.claim(options);
@@ -52,7 +54,14 @@ class MemberMonitorTest {
         try (var node = new RatisNode(options.server(), groups, port, client);
                 var peers = new Peers(client, NodeTime.SYSTEM)) {
             node.start();
-            var watch = new MemberMonitor(node.replica(groups.getFirst()), peers, Duration.ofHours(1), _ -> {});
+            test.accept(new MemberMonitor(node.replica(groups.getFirst()), peers, silenceMax, _ -> {}));
+        }
+    }
+
+    @Test
+    void takesANodeForDeadOnceNobodyListensAtItsAddress() throws IOException {
+        // Given: a node that was reachable a moment ago and has stopped
+        withMonitor(FreePorts.next(), Duration.ofHours(1), watch -> {
             // A new leader of a data group has not heard from it, whatever time it reports.
             watch.followersAnswered(List.of(new NodeStatus.Led(
                     "data-0", 9, List.of(new NodeStatus.Follower(2, -1, 1200)), 2L, null, null, null)));
@@ -67,6 +76,27 @@ class MemberMonitorTest {
             // Then: it counts as unreachable without a timeout
             assertFalse(watch.alive(2));
             assertTrue(watch.alive(1));
+        });
+    }
+
+    @Test
+    void noticesAVoterThatRepliesToItsLeaderButSendsNoStatus() throws IOException {
+        var silenceMax = Duration.ofSeconds(1);
+        var replied = List.of(
+                new NodeStatus.Led("metadata", 0, List.of(new NodeStatus.Follower(2, 0, 0)), 1L, null, null, null));
+        try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            withMonitor(silent.getLocalPort(), silenceMax, watch -> {
+                // Given
+                watch.followersAnswered(replied);
+                assertFalse(watch.withholdsStatus(2));
+
+                // When
+                watch.refresh(silenceMax.multipliedBy(2));
+                watch.followersAnswered(replied);
+
+                // Then
+                assertTrue(watch.withholdsStatus(2));
+            });
         }
     }
 }
