@@ -121,7 +121,9 @@ final class Promotion {
             ends = quietEnds(source, topics);
         } catch (IOException e) {
             obstacle("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
-            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again");
+            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again;"
+                    + " one whose offsets were changed here continues from those and may skip records, even if it is"
+                    + " not named below: check takhin group lag before you start it");
             warnOfLastUpdate();
             warnOfJoinedGroups(topics);
             copied = ports.ends(topics);
@@ -158,19 +160,13 @@ final class Promotion {
 
     /** The notes of the last update name the consumer groups whose offsets did not follow. */
     private void warnOfLastUpdate() {
-        var last = mirrors
+        mirrors
                 .callAll(new MirrorRequest.Status(mirror.name()), MirrorRequest.NodeReport.class, timeout.dividedBy(6))
                 .values()
                 .stream()
                 .flatMap(report -> Stream.ofNullable(report.sync()))
-                .filter(sync -> sync.ageMs() != null)
-                .findAny();
-        last.ifPresentOrElse(
-                sync -> sync.notes().forEach(note -> warnings.add("at the last update: " + note)),
-                () -> warnings.add(
-                        "the metadata leader has not completed an update since its election, so it is unknown whether"
-                            + " offsets were changed here; a group whose offsets were may skip records: check takhin"
-                            + " group lag before you start it"));
+                .flatMap(sync -> sync.notes().stream())
+                .forEach(note -> warnings.add("at the last update: " + note));
     }
 
     /** A consumer group that was only tried here would continue from the offsets of that trial. */
