@@ -5,7 +5,6 @@ import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.ProbeException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,12 +33,6 @@ import org.slf4j.LoggerFactory;
 final class ProbeRunner implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRunner.class);
-
-    /**
-     * A check that runs longer than this is reported as failed, although it has not returned. It must be blocked where
-     * no timeout applies, such as in a system call.
-     */
-    private static final Duration RUN_MAX = Duration.ofSeconds(40);
 
     private final Supplier<ClusterView> cluster;
     private final LongSupplier nanoTime;
@@ -131,20 +124,27 @@ final class ProbeRunner implements AutoCloseable {
         }
     }
 
-    private Optional<String> failure(ProbeCheck check) {
+    private Optional<Health.Reason> failure(ProbeCheck check) {
         var run = running;
-        if (run != null && run.check.equals(check) && nanoTime.getAsLong() - run.startNanos > RUN_MAX.toNanos()) {
-            return Optional.of(
-                    "the check " + check.name() + " has been blocked for more than " + RUN_MAX.toSeconds() + "s");
+        var blocked = check.blocked();
+        if (run != null
+                && run.check.equals(check)
+                && nanoTime.getAsLong() - run.startNanos > blocked.after().toNanos()) {
+            return Optional.of(new Health.Reason(
+                    blocked.code(),
+                    "the check " + check.name() + " has been blocked for more than "
+                            + blocked.after().toSeconds() + "s"));
         }
-        return Optional.ofNullable(states.get(check.name())).flatMap(CheckState::reported);
+        return Optional.ofNullable(states.get(check.name()))
+                .flatMap(CheckState::reported)
+                .map(text -> new Health.Reason(check.code(), text));
     }
 
     /** Returns a reason for the health report for each failing check, except readiness; see {@link #notReady}. */
     List<Health.Reason> reasons() {
         return checks.stream()
                 .filter(check -> !check.equals(readiness))
-                .flatMap(check -> failure(check).map(text -> new Health.Reason(check.code(), text)).stream())
+                .flatMap(check -> failure(check).stream())
                 .toList();
     }
 
@@ -152,7 +152,7 @@ final class ProbeRunner implements AutoCloseable {
     Optional<Health.Reason> notReady() {
         return failure(readiness)
                 .filter(_ -> !cluster.get().ready())
-                .map(text -> new Health.Reason("node-not-serving", text));
+                .map(reason -> new Health.Reason("node-not-serving", reason.message()));
     }
 
     /** The result of each check, for the metrics. */

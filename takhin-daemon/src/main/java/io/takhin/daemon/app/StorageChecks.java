@@ -5,6 +5,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.ProbeException;
 import io.takhin.daemon.port.log.Isolation;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +27,8 @@ import java.util.TreeMap;
 final class StorageChecks {
 
     private static final int READ_BYTES = 4096;
+    private static final ProbeCheck.Blocked STALLED =
+            new ProbeCheck.Blocked(Duration.ofSeconds(15), NodeCondition.Problem.STALLED);
 
     private final Backend backend;
     private final Path logs;
@@ -42,7 +46,7 @@ final class StorageChecks {
 
     List<ProbeCheck> all() {
         return List.of(
-                new ProbeCheck("disk", this::disk),
+                new ProbeCheck("disk", ProbeCheck.FAILED, this::disk, STALLED),
                 new ProbeCheck("write", this::write),
                 new ProbeCheck("read", this::read));
     }

@@ -37,6 +37,9 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
         /** The code of a data group that has lost most of its replicas. */
         public static final String QUORUM_LOST = "quorum-lost";
 
+        /** The code of a disk that neither completes nor fails a write. */
+        public static final String STALLED = "storage-stalled";
+
         private static final String STORAGE = "storage-";
         private static final String OFFLINE = "replica-offline";
     }
@@ -60,6 +63,11 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
     /** Whether it can lead: it serves clients and has enough disk space. */
     public boolean canLead() {
         return serving && problems.stream().noneMatch(problem -> problem.code.startsWith(Problem.STORAGE));
+    }
+
+    /** Whether its disk hangs. */
+    public boolean isStalled() {
+        return problems.stream().anyMatch(problem -> problem.code.equals(Problem.STALLED));
     }
 
     /** Whether all its replicas are online. Others are preferred as leaders. */

@@ -14,8 +14,17 @@ import java.util.function.Supplier;
  *
  * @param name its name in the metrics, such as {@code write}
  * @param code the code of the health's reason when it fails
+ * @param blocked how it is reported if it does not return
  */
-public record ProbeCheck(String name, String code, Action action) {
+public record ProbeCheck(String name, String code, Action action, Blocked blocked) {
+
+    /**
+     * A check that runs for too long is reported as failed, although it has not returned. It must be blocked where no
+     * timeout applies, such as in a system call.
+     *
+     * @param code the code of the health's reason
+     */
+    public record Blocked(Duration after, String code) {}
 
     /** The code of checks in which a request of a client failed. */
     public static final String FAILED = "probe-failed";
@@ -28,6 +37,11 @@ public record ProbeCheck(String name, String code, Action action) {
     public interface Action {
         /** Returns normally if the check has passed. */
         void run() throws ProbeException, InterruptedException;
+    }
+
+    /** A check that may take several steps. */
+    public ProbeCheck(String name, String code, Action action) {
+        this(name, code, action, new Blocked(Duration.ofSeconds(40), code));
     }
 
     /** A check that fails with the code {@link #FAILED}. */

@@ -1,11 +1,25 @@
 package io.takhin.daemon.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeConditionTest {
+
+    @Test
+    void cannotLeadWhileItsDiskHangs() {
+        // When
+        var stalled = NodeCondition.GOOD.with(List.of(new NodeCondition.Problem(NodeCondition.Problem.STALLED, "")));
+
+        // Then
+        assertTrue(stalled.isStalled());
+        assertFalse(stalled.canLead());
+        assertFalse(NodeCondition.GOOD.isStalled());
+    }
 
     @Test
     void isAProblemWhenItIsOld() {
