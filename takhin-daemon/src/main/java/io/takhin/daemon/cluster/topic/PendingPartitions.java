@@ -2,8 +2,7 @@ package io.takhin.daemon.cluster.topic;
 
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -26,7 +25,7 @@ final class PendingPartitions {
     private final IntSupplier nodes;
 
     /** The partitions of each request in flight, by its end. Guarded by {@code this}. */
-    private final Map<CompletableFuture<Void>, Integer> pending = new HashMap<>();
+    private final IdentityHashMap<CompletableFuture<Void>, Integer> pending = new IdentityHashMap<>();
 
     PendingPartitions(Capacity capacity, IntSupplier nodes) {
         this.nodes = nodes;
