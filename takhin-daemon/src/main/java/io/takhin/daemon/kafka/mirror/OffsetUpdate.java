@@ -114,13 +114,7 @@ final class OffsetUpdate {
             // It continues from its own offsets, so it does not matter where those of the source would lead.
             difference = null;
         }
-        promoted.forEach((partition, offset) -> {
-            var local = here.get(partition);
-            if (local == null || local.offset() < offset) {
-                difference = "it has advanced to offset " + offset + " in " + text(partition)
-                        + " at the source since that topic was promoted; set that offset here with takhin group seek";
-            }
-        });
+        advanceSincePromotion(here).ifPresent(problem -> difference = problem);
         if (moved && wanted.isEmpty()) {
             return Optional.ofNullable(difference).map(problem -> new Result(name, State.FOLLOWED, problem));
         }
@@ -172,6 +166,17 @@ final class OffsetUpdate {
         }
         commit(changes, last, nowMs);
         return Optional.of(new Result(name, State.FOLLOWED, problem != null || idle ? problem : ACTIVE));
+    }
+
+    private Optional<String> advanceSincePromotion(Map<NamedPartition, Committed> here) {
+        var ahead = new HashMap<>(promoted);
+        here.forEach((partition, local) ->
+                ahead.computeIfPresent(partition, (_, there) -> local.offset() < there ? there : null));
+        return ahead.entrySet().stream()
+                .findAny()
+                .map(one -> "it has advanced to offset " + one.getValue() + " in " + text(one.getKey())
+                        + " at the source since that topic was promoted; set that offset here with takhin group seek"
+                        + (ahead.size() == 1 ? "" : ", and those of " + (ahead.size() - 1) + " more partitions"));
     }
 
     private static String text(NamedPartition partition) {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.mirror;
 
+import io.takhin.common.admin.security.Quota;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
@@ -130,6 +131,11 @@ final class SourceSecurity {
     void copyQuotas(SourceCluster source, HostPort broker, Notes notes) throws IOException {
         var there = new LinkedHashSet<QuotaLimit>();
         for (var quota : quotas(source, broker)) {
+            if (Quota.OTHERS.equals(quota.user()) || Quota.OTHERS.equals(quota.clientId())) {
+                // An export or a backup would turn it into the default.
+                notes.add("a quota for the literal name * can't be taken over: here that stands for the default");
+                continue;
+            }
             var wanted = new ClientQuota(quota.user(), quota.clientId(), quota.address(), new TreeMap<>(quota.set()));
             QuotaLimit.of(wanted).forEach(there::add);
             if (ports.backend().metadata().security().clientQuotas().stream()
