@@ -65,11 +65,6 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
         return serving && problems.stream().noneMatch(problem -> problem.code.startsWith(Problem.STORAGE));
     }
 
-    /** Whether its disk hangs. */
-    public boolean isStalled() {
-        return problems.stream().anyMatch(problem -> problem.code.equals(Problem.STALLED));
-    }
-
     /** Whether all its replicas are online. Others are preferred as leaders. */
     public boolean hasAllReplicas() {
         return problems.stream().noneMatch(problem -> problem.code.equals(Problem.OFFLINE));

@@ -8,6 +8,7 @@ import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.ProbeException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,6 +115,26 @@ class ProbeRunnerTest {
 
         // Then
         assertTrue(seen.getFirst().message().contains("write has been blocked"), seen::toString);
+    }
+
+    @Test
+    void reportsABlockedCheckWithItsOwnLimitAndCode() {
+        // Given
+        var seen = new ArrayList<Health.Reason>();
+        ProbeCheck.Action hang = () -> {
+            nowNanos += TimeUnit.SECONDS.toNanos(3);
+            seen.addAll(probe.reasons());
+        };
+        var blocked = new ProbeCheck.Blocked(Duration.ofSeconds(2), "storage-stalled");
+        probe.use(List.of(new ProbeCheck("disk", ProbeCheck.FAILED, hang, blocked)));
+
+        // When
+        runFor(1);
+
+        // Then
+        assertEquals(
+                List.of(new Health.Reason("storage-stalled", "the check disk has been blocked for more than 2s")),
+                seen);
     }
 
     @Test

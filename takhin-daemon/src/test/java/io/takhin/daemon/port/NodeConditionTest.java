@@ -16,9 +16,8 @@ class NodeConditionTest {
         var stalled = NodeCondition.GOOD.with(List.of(new NodeCondition.Problem(NodeCondition.Problem.STALLED, "")));
 
         // Then
-        assertTrue(stalled.isStalled());
         assertFalse(stalled.canLead());
-        assertFalse(NodeCondition.GOOD.isStalled());
+        assertTrue(NodeCondition.GOOD.canLead());
     }
 
     @Test

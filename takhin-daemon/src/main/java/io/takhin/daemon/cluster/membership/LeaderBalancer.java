@@ -89,9 +89,6 @@ public final class LeaderBalancer {
             }
             if (leaves) {
                 successor(group).ifPresent(to -> move(group, to));
-                if (own.isStalled()) {
-                    stepDown(group);
-                }
             } else if (!own.hasAllReplicas()) {
                 successor(group).filter(monitor::hasAllReplicas).ifPresent(to -> move(group, to));
             } else if (!held && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
@@ -199,20 +196,6 @@ public final class LeaderBalancer {
     /** Whether a follower of a group that this node leads could take over at once. */
     public static boolean isClose(RaftGroupMember<?> group, int id) {
         return FollowerLag.isClose(group, id, LAG_MAX, SILENT_MS_MAX);
-    }
-
-    /** A transfer may need the disk. Stepping down does not: it ends the heartbeats, and the others elect a leader. */
-    private void stepDown(RaftGroupMember<?> group) {
-        var self = group.leaderMember().filter(leader -> leader.id() == self());
-        if (self.isPresent()
-                && group.configuration().nodes().stream().anyMatch(id -> id != self() && monitor.canLead(id))) {
-            try {
-                group.transferLeadership(self.get(), null, TRANSFER_TIMEOUT);
-                LOG.atWarn().addKeyValue("group", group.name()).log("Stepped down as leader because the disk hangs");
-            } catch (IOException e) {
-                LOG.atDebug().addKeyValue("group", group.name()).setCause(e).log("Could not step down");
-            }
-        }
     }
 
     private void move(RaftGroupMember<?> group, int to) {
