@@ -90,7 +90,7 @@ measure_commands() {
   note '`health`, s' "$(timed "$takhin" health)"
   note '`top --once`, with its interval of 1 s' "$(timed "$takhin" top --once --interval 1s)"
   "$takhin" completion bash >"$bench_dir/completion.bash"
-  note 'the first TAB completion of a topic, s' "$(timed complete_topic)"
+  note 'the first TAB completion of a topic, s' "$( (timed complete_topic) || echo 'offers nothing')"
 }
 
 complete_topic() (
