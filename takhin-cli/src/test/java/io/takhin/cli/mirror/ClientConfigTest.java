@@ -3,6 +3,7 @@ package io.takhin.cli.mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.fake.Tool;
 import io.takhin.common.admin.mirror.MirrorSource;
@@ -12,6 +13,7 @@ import io.takhin.daemon.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,13 +104,32 @@ class ClientConfigTest {
         assertEquals(Pem.certificates(tls.cas()), Pem.certificates(tls.certificate()));
         assertEquals("EC", Pem.key(tls.key()).getAlgorithm());
 
-        // When a certificate is in the file itself, where its lines are joined
-        var inline = read("security.protocol=SSL\nssl.truststore.certificates="
-                        + tls.cas().replaceAll("\\R", " "))
+        // When two certificates are in the file itself, where their lines are joined
+        var two = tls.cas() + tls.cas();
+        var inline = read("security.protocol=SSL\nssl.truststore.certificates=" + two.replaceAll("\\R", " "))
                 .tls();
 
         // Then
-        assertEquals(Pem.certificates(tls.cas()), Pem.certificates(inline.cas()));
+        assertEquals(Pem.certificates(two), Pem.certificates(inline.cas()));
+
+        // When the key store gets a second key
+        var password = "S3CRET".toCharArray();
+        var keys = KeyStore.getInstance(store.toFile(), password);
+        var protection = new KeyStore.PasswordProtection("another".toCharArray());
+        keys.setEntry("second", keys.getEntry("mykey", protection), protection);
+        try (var out = Files.newOutputStream(store)) {
+            keys.store(out, password);
+        }
+        var refusal = assertThrows(
+                TakhinException.class,
+                () -> read("security.protocol=SSL\n"
+                        + "ssl.keystore.password=S3CRET\n"
+                        + "ssl.key.password=another\n"
+                        + "ssl.keystore.location="
+                        + store));
+
+        // Then
+        assertTrue(refusal.error().message().contains("has several keys"), refusal::toString);
     }
 
     @Test

@@ -50,7 +50,7 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
                 serving, Stream.concat(problems.stream(), more.stream()).toList());
     }
 
-    /** What this condition says some time after it was determined. An old one says nothing good. */
+    /** This condition at an age: if it is stale, it has a problem that says so. */
     public NodeCondition after(Duration age) {
         return age.compareTo(AGE_MAX) < 0
                 ? this
@@ -60,7 +60,7 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
                                 + "s; see its log")));
     }
 
-    /** Whether it can lead: it serves clients and has enough disk space. */
+    /** Whether it can lead: it serves clients, and its disk works and has enough space. */
     public boolean canLead() {
         return serving && problems.stream().noneMatch(problem -> problem.code.startsWith(Problem.STORAGE));
     }
