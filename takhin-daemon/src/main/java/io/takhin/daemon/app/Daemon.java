@@ -243,9 +243,9 @@ final class Daemon implements AutoCloseable {
             }
             security.current(opened.metadata(), kafka.listeners()::closeInvalidLogins);
             new ClusterConfigs(configuration, rules, kafka).follow(opened);
-            var logs = directory.path().resolve("logs");
-            var probed = new ArrayList<>(kafka.start(opened, records, rules, logs));
-            probed.addAll(new StorageChecks(opened, logs).all());
+            var probed = new ArrayList<>(
+                    kafka.start(opened, records, rules, directory.path().resolve("logs")));
+            probed.addAll(new StorageChecks(opened, directory.path()).all());
             probe.use(probed);
             admin.servePeers();
             backend.serving();

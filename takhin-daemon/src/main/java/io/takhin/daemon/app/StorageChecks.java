@@ -4,6 +4,7 @@ import io.takhin.common.error.FileErrors;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.ProbeCheck;
@@ -15,6 +16,7 @@ import io.takhin.daemon.port.log.ReadRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -31,17 +33,17 @@ final class StorageChecks {
             new ProbeCheck.Blocked(Duration.ofSeconds(15), NodeCondition.Problem.STALLED);
 
     private final Backend backend;
-    private final Path logs;
+    private final Path data;
 
     /** Counts the runs that have passed, so that each reads other partitions. */
     private int round;
 
     private boolean started;
 
-    /** Checks a backend whose partition logs are in {@code logs}. */
-    StorageChecks(Backend backend, Path logs) {
+    /** Checks a backend with the data directory {@code data}. */
+    StorageChecks(Backend backend, Path data) {
         this.backend = backend;
-        this.logs = logs;
+        this.data = data;
     }
 
     List<ProbeCheck> all() {
@@ -51,17 +53,24 @@ final class StorageChecks {
                 new ProbeCheck("read", this::read));
     }
 
-    /** Creates and syncs a file beside the partition logs, as a new segment does. */
+    /** Creates and syncs a file on each file system of the node, as a new segment does. */
     private void disk() throws ProbeException {
+        sync(data.resolve("logs"));
+        if (Files.isSymbolicLink(NodeVolumes.raft(data))) {
+            sync(NodeVolumes.raft(data));
+        }
+    }
+
+    private static void sync(Path directory) throws ProbeException {
         try (var file = FileChannel.open(
-                logs.resolve(".probe"),
+                directory.resolve(".probe"),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE)) {
             file.write(ByteBuffer.allocate(1));
             file.force(false);
         } catch (IOException e) {
-            throw ProbeException.suspected("can't write a file in " + logs + ": " + FileErrors.reason(e), e);
+            throw ProbeException.suspected("can't write a file in " + directory + ": " + FileErrors.reason(e), e);
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +33,7 @@ class StorageChecksTest {
         backend.createTopic(new NewTopic("orders", 1, 1, Map.of()), new ChangeOptions(false, Duration.ofSeconds(1)))
                 .join();
         var logs = Files.createDirectory(directory.resolve("logs"));
-        var check = new StorageChecks(backend, logs)
+        var check = new StorageChecks(backend, directory)
                 .all().stream()
                         .filter(each -> each.name().equals(name))
                         .findFirst()
@@ -47,5 +48,23 @@ class StorageChecksTest {
         // Then
         var failure = assertThrows(ProbeException.class, check::run);
         assertTrue(failure.getMessage().startsWith(message), failure.getMessage());
+    }
+
+    @Test
+    void checksTheFileSystemOfTheRaftLogToo() throws Exception {
+        // Given
+        Files.createDirectory(directory.resolve("logs"));
+        var volume = Files.createDirectory(directory.resolve("volume"));
+        var link = Files.createSymbolicLink(directory.resolve("raft"), volume);
+        var check =
+                new StorageChecks(new FakeBackend(), directory).all().getFirst().action();
+        check.run();
+
+        // When
+        Files.delete(volume);
+
+        // Then
+        var failure = assertThrows(ProbeException.class, check::run);
+        assertTrue(failure.getMessage().startsWith("can't write a file in " + link), failure.getMessage());
     }
 }
