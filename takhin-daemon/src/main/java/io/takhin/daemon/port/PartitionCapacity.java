@@ -6,6 +6,7 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +26,25 @@ public record PartitionCapacity(int partitionsMax, String setting) {
      */
     private static final int CONFIG_CHARS_EACH = 100;
 
-    private static final int USUAL_CHANGE_CHARS = 1000;
+    /**
+     * The configs with which an operator makes room. A full node accepts them, unless the value is longer than a
+     * number.
+     */
+    private static final Set<String> RELIEVING = Set.of("retention.ms", "retention.bytes", TopicState.PROTECTION);
+
+    private static final int NUMBER_CHARS_MAX = 20;
 
     /** The number of partitions that need as much memory as the configs of a topic. */
     public static int partitionsFor(Map<String, String> configs) {
         return (int) (TopicState.chars(configs) / CONFIG_CHARS_EACH);
     }
 
-    /** The same for a change of configs. A usual one counts as none, so that a full node accepts a lower retention. */
+    /** The same for a change of configs, rounded up, because small changes add up. */
     public static int partitionsForChange(Map<String, String> set) {
-        return TopicState.chars(set) < USUAL_CHANGE_CHARS ? 0 : partitionsFor(set);
+        boolean relieves = set.entrySet().stream()
+                .allMatch(config ->
+                        RELIEVING.contains(config.getKey()) && config.getValue().length() <= NUMBER_CHARS_MAX);
+        return relieves ? 0 : (int) Math.ceilDiv(TopicState.chars(set), CONFIG_CHARS_EACH);
     }
 
     /**

@@ -38,8 +38,10 @@ class PartitionCapacityTest {
         // Then
         assertEquals(2, PartitionCapacity.partitionsFor(configs));
         assertEquals(0, PartitionCapacity.partitionsFor(Map.of("retention.ms", "5")));
-        assertEquals(0, PartitionCapacity.partitionsForChange(configs));
-        assertEquals(20, PartitionCapacity.partitionsForChange(Map.of("retention.ms", " ".repeat(2000) + "5")));
+        assertEquals(3, PartitionCapacity.partitionsForChange(configs));
+        assertEquals(1, PartitionCapacity.partitionsForChange(Map.of("segment.ms", "5")));
+        assertEquals(
+                0, PartitionCapacity.partitionsForChange(Map.of("retention.ms", "5", "deletion.protection", "false")));
         assertTrue(TEN.refusal(1, with(configs), 5).isEmpty());
         assertEquals(
                 "the cluster would have 11 partitions (topic configs count as 2), but node 1 can host only 10: raise"

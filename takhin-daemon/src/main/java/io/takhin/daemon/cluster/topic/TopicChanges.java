@@ -198,7 +198,7 @@ public final class TopicChanges {
         // Every node has the configs of all topics.
         return memory == 0
                 ? configure(name, change, how)
-                : grow(memory, Integer.MAX_VALUE, () -> configure(name, change, how));
+                : pending.admit(memory, Integer.MAX_VALUE, () -> configure(name, change, how));
     }
 
     private CompletableFuture<Outcome<TopicState>> configure(String name, ConfigChange change, ChangeOptions how) {
