@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -70,12 +72,25 @@ final class SourceConnection implements AutoCloseable {
         if (tls != null) {
             socket = SourceLogin.encrypt(tcp, address, tls);
         }
-        var supported = (ApiVersionsResponseData) exchange(new ApiVersionsRequestData(), (short) 0, deadlineNanos);
+        var supported = supportedVersions(source, deadlineNanos);
         SourceCluster.require(supported.errorCode(), "listing its versions");
         supported.apiKeys().forEach(api -> versions.put(api.apiKey(), api.maxVersion()));
         var sasl = source.sasl();
         if (sasl != null) {
             SourceLogin.authenticate(this, sasl, tokens, deadlineNanos);
+        }
+    }
+
+    /** With TLS 1.3 a client learns only at its first request that the broker has refused it. */
+    private ApiVersionsResponseData supportedVersions(MirrorSource source, long deadlineNanos) throws IOException {
+        try {
+            return (ApiVersionsResponseData) exchange(new ApiVersionsRequestData(), (short) 0, deadlineNanos);
+        } catch (SocketException | SSLException e) {
+            if (source.tls() == null) {
+                throw e;
+            }
+            throw new IOException(
+                    e.getMessage() + "; check whether it requires a client certificate, and trusts this one", e);
         }
     }
 

@@ -15,11 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -37,9 +37,9 @@ public final class SourceTokens {
     static final Duration SHARED = Duration.ofSeconds(5);
 
     private static final int TOKEN_BYTES_MAX = 64 << 10;
-    private static final int TOKEN_MS = 5000;
+    private static final int TOKEN_MS = 10_000;
 
-    private record Request(long startNanos, CompletableFuture<String> token) {}
+    private record Request(long startNanos, FutureTask<String> token) {}
 
     private final LongSupplier nanoTime;
     private final Map<MirrorSource.Sasl, Request> requests = new ConcurrentHashMap<>();
@@ -51,28 +51,27 @@ public final class SourceTokens {
 
     /** Returns a token of the login's endpoint, until a deadline by {@link System#nanoTime}. */
     String get(MirrorSource.Sasl sasl, long deadlineNanos) throws IOException {
-        var own = new Request(nanoTime.getAsLong(), new CompletableFuture<>());
+        var own = new Request(nanoTime.getAsLong(), new FutureTask<>(() -> request(sasl)));
         requests.values().removeIf(request -> own.startNanos - request.startNanos >= SHARED.toNanos());
         var earlier = requests.putIfAbsent(sasl, own);
         if (earlier != null) {
             return await(earlier, deadlineNanos);
         }
+        // The connection has timeouts only for single reads. Interrupting a virtual thread closes its socket.
+        Thread.ofVirtual().name("takhin-mirror-token").start(own.token);
         try {
-            var token = request(sasl, deadlineNanos);
-            own.token.complete(token);
-            return token;
-        } catch (IOException | RuntimeException e) {
-            own.token.completeExceptionally(e);
-            throw e;
+            return await(own, deadlineNanos);
+        } finally {
+            own.token.cancel(true);
         }
     }
 
     private static String await(Request request, long deadlineNanos) throws IOException {
         try {
-            return request.token.get(SourceConnection.leftMs(deadlineNanos, 2 * TOKEN_MS), TimeUnit.MILLISECONDS);
+            return request.token.get(SourceConnection.leftMs(deadlineNanos, TOKEN_MS), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
-        } catch (TimeoutException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e);
+        } catch (TimeoutException | CancellationException e) {
             throw new SocketTimeoutException("timed out waiting for the token endpoint");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -81,11 +80,9 @@ public final class SourceTokens {
     }
 
     /** Gets a token with the client credentials grant (RFC 6749, section 4.4). */
-    private static String request(MirrorSource.Sasl sasl, long deadlineNanos) throws IOException {
+    private static String request(MirrorSource.Sasl sasl) throws IOException {
         var http = (HttpURLConnection) URI.create(sasl.tokenUrl()).toURL().openConnection();
         try {
-            http.setConnectTimeout(SourceConnection.leftMs(deadlineNanos, TOKEN_MS));
-            http.setReadTimeout(http.getConnectTimeout());
             http.setInstanceFollowRedirects(false);
             http.setRequestProperty(
                     "Authorization",

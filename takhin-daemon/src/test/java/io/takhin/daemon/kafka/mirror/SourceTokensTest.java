@@ -8,12 +8,14 @@ import io.takhin.common.admin.mirror.MirrorSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SourceTokensTest {
 
@@ -80,5 +82,33 @@ class SourceTokensTest {
 
         // Then
         assertEquals("t2", token("a"));
+    }
+
+    @Test
+    @Timeout(30)
+    void givesUpOnAnEndpointThatSendsItsReplySlowly() throws InterruptedException {
+        // Given
+        var disconnected = new CountDownLatch(1);
+        endpoint.createContext("/slow", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                while (!disconnected.await(20, TimeUnit.MILLISECONDS)) {
+                    exchange.getResponseBody().write(' ');
+                    exchange.getResponseBody().flush();
+                }
+            } catch (IOException | InterruptedException e) {
+                disconnected.countDown();
+            }
+        });
+        var url = "http://127.0.0.1:" + endpoint.getAddress().getPort() + "/slow";
+        var sasl = new MirrorSource.Sasl("OAUTHBEARER", "mirror", "a", url, "");
+
+        // When
+        var failure = assertThrows(
+                IOException.class, () -> tokens.get(sasl, System.nanoTime() + TimeUnit.SECONDS.toNanos(2)));
+
+        // Then
+        assertEquals("timed out waiting for the token endpoint", failure.getMessage());
+        disconnected.await();
     }
 }
