@@ -554,6 +554,26 @@ class MirrorIT {
     }
 
     @Test
+    void keepsAnOffsetThatWasSetBackHereWhenTheSourceGetsAnotherAddress() throws Exception {
+        // Given
+        copyTenRecordsOf("m-readdressed");
+        commit(there, "rewound", "m-readdressed", 8);
+        assertNull(sync("rewound").problem());
+        commit(here, "rewound", "m-readdressed", 3);
+
+        // When
+        var twice = MirrorRig.plain(source.kafka(1) + "," + source.kafka(1));
+        mirror.call(
+                MirrorMethods.ALTER,
+                new MirrorAlter.Request(MirrorRig.NAME, null, twice, null, null, null, null, null, null, false));
+
+        // Then
+        assertContains(String.valueOf(sync("rewound").problem()), "may have been committed here");
+        assertEquals(3, offsetHere("rewound", "m-readdressed").offset());
+        there.deleteConsumerGroups(List.of("rewound")).all().get();
+    }
+
+    @Test
     @Tag("extended")
     void refusesAPromotionWhileAGroupThatHasCommittedHereLacksAnOffset() throws Exception {
         // Given a consumer group without members that has advanced here

@@ -138,9 +138,13 @@ class MirrorLoginIT {
             }
 
             // When
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
-                            new ClientQuotaEntity(Map.of("user", "shop")),
-                            List.of(new ClientQuotaAlteration.Op("producer_byte_rate", null)))))
+            admin.alterClientQuotas(List.of(
+                            new ClientQuotaAlteration(
+                                    new ClientQuotaEntity(Map.of("user", "shop")),
+                                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", null))),
+                            new ClientQuotaAlteration(
+                                    new ClientQuotaEntity(Map.of("user", "*")),
+                                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6)))))
                     .all()
                     .get();
 
@@ -149,8 +153,11 @@ class MirrorLoginIT {
                     "the note",
                     () -> mirror.sync()
                             .notes()
-                            .contains(
-                                    "a quota was removed at the source, but stays here: producer_byte_rate of [shop]"));
+                            .containsAll(List.of(
+                                    "a quota was removed at the source, but stays here: producer_byte_rate of"
+                                            + " [shop]",
+                                    "a quota for the literal name * can't be taken over: here that stands for"
+                                            + " the default")));
             reportsWhatTheSourceHides(admin, target);
             assertFalse((target.log(1) + mirror.status()).contains(PASSWORD));
         } finally {
