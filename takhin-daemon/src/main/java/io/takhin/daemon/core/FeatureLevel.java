@@ -5,6 +5,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.security.Acl;
 import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.security.SecurityChange;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +126,8 @@ public final class FeatureLevel {
                     MetadataCommand.StartRequestedMove _,
                     MetadataCommand.MergeGroups _,
                     MetadataCommand.RetireGroup _ -> ELASTIC_GROUPS;
-            case MetadataCommand.StartRegrouping start -> OLDEST;
+            case MetadataCommand.StartRegrouping start ->
+                start.regrouping().partitions().size() > Regrouping.PART_MAX ? PACKED_PARTITIONS : OLDEST;
             case MetadataCommand.EndRegrouping end -> OLDEST;
             case MetadataCommand.ChangeSecurity change -> of(change.change());
         };

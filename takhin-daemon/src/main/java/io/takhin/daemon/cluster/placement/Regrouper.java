@@ -30,6 +30,8 @@ import java.util.Optional;
  * a node that restarts discards logs that no snapshot names. Last, the caller proposes {@code EndRegrouping}, which
  * directs clients to the target and lets the source forget the partitions.
  *
+ * <p>A large regrouping has a {@code Release} and an {@code Adopt} for each of its {@link Regrouping#parts}.
+ *
  * <p>So at most one of the groups accepts appends to a partition at any time, and every acknowledged record is durable
  * on a majority throughout. Between the release and the last step, clients get retriable errors for these partitions.
  * Every step is idempotent and harmless if it comes late. After a failure, this node or the next metadata leader simply
@@ -83,17 +85,21 @@ public record Regrouper(DataGroups groups) {
         var states = source.isGivenUp()
                 ? recoveredStates(source, regrouping, metadata)
                 : releasedStates(regrouping, metadata, metadataIndex);
-        var adopted = states.stream()
-                .flatMap(state -> metadata.topic(state.topic().id()).stream()
-                        .map(topic ->
-                                new DataSnapshot.Topic(regrouping.regrouped(topic), metadataIndex, state.partitions())))
-                .toList();
         // A new data group has no feature level yet, and must not continue the partitions at a lower one.
         groups.command(regrouping.to(), new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
-        var reply = groups.command(regrouping.to(), new DataCommand.Adopt(adopted));
+        long index = -1;
+        for (var part : states) {
+            var adopted = part.stream()
+                    .flatMap(state -> metadata.topic(state.topic().id()).stream()
+                            .map(topic -> new DataSnapshot.Topic(
+                                    regrouping.regrouped(topic), metadataIndex, state.partitions())))
+                    .toList();
+            index = groups.command(regrouping.to(), new DataCommand.Adopt(adopted))
+                    .index();
+        }
         // The source forgets the partitions after this regrouping, and a restarting node discards logs that no snapshot
         // names.
-        groups.awaitSnapshot(regrouping.to(), reply.index());
+        groups.awaitSnapshot(regrouping.to(), index);
         return new MetadataCommand.EndRegrouping(regrouping);
     }
 
@@ -101,7 +107,7 @@ public record Regrouper(DataGroups groups) {
      * The state of the partitions on the survivor of a data group that has lost its majority. If the survivor has
      * missed the handover of a partition to that group, its replica of an older group still has the partition.
      */
-    private List<DataSnapshot.Topic> recoveredStates(
+    private List<List<DataSnapshot.Topic>> recoveredStates(
             DataGroupPlacement lost, Regrouping regrouping, MetadataImage metadata) throws IOException {
         // The recovery has left the survivor as the only node in the placement of the lost data group.
         int node = lost.nodes().getFirst();
@@ -123,11 +129,14 @@ public record Regrouper(DataGroups groups) {
                 missing.remove(partition);
             }
         }
-        return DataSnapshot.partitions(found, regrouping.partitions());
+        var recovered = found;
+        return regrouping.parts().stream()
+                .map(part -> DataSnapshot.partitions(recovered, part))
+                .toList();
     }
 
-    private List<DataSnapshot.Topic> releasedStates(Regrouping regrouping, MetadataImage metadata, long metadataIndex)
-            throws IOException {
+    private List<List<DataSnapshot.Topic>> releasedStates(
+            Regrouping regrouping, MetadataImage metadata, long metadataIndex) throws IOException {
         int source = regrouping.from();
         // The source must have opened all partitions of these topics first. Otherwise it could open one after the
         // release, and append to it.
@@ -136,8 +145,14 @@ public record Regrouper(DataGroups groups) {
         }
         // This snapshot syncs most of the records while appends continue, so that the one after the release is quick.
         groups.awaitSnapshot(source, -1);
-        var reply = groups.command(source, new DataCommand.Release(regrouping.partitions()));
-        groups.awaitSnapshot(source, reply.index());
-        return Objects.requireNonNull(reply.released());
+        var states = new ArrayList<List<DataSnapshot.Topic>>();
+        long index = -1;
+        for (var part : regrouping.parts()) {
+            var reply = groups.command(source, new DataCommand.Release(part));
+            states.add(Objects.requireNonNull(reply.released()));
+            index = reply.index();
+        }
+        groups.awaitSnapshot(source, index);
+        return states;
     }
 }

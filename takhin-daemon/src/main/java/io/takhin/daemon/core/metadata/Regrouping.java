@@ -1,10 +1,13 @@
 package io.takhin.daemon.core.metadata;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * One step of a split, a merge or a recovery: a set of partitions that is handed over from one data group to another on
@@ -17,7 +20,18 @@ import java.util.Optional;
 public record Regrouping(int from, int to, List<PartitionId> partitions) {
 
     /** Maximum number of partitions in one step. They accept no records while they are handed over. */
-    public static final int PARTITIONS_MAX = 50;
+    public static final int PARTITIONS_MAX = 1000;
+
+    /**
+     * Maximum number of partitions whose state travels in one entry, and so of one topic in a step. It is also the
+     * maximum for a whole step before {@link FeatureLevel#PACKED_PARTITIONS}.
+     */
+    public static final int PART_MAX = 50;
+
+    /**
+     * Each step takes snapshots of all partitions, so steps grow with the cluster, to this fraction of its partitions.
+     */
+    private static final int STEPS = 100;
 
     /** Copies the list. */
     public Regrouping {
@@ -30,10 +44,13 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
      */
     public static Regrouping next(MetadataImage image, int from, int to, boolean all) {
         int left = image.partitionsIn(from);
-        int wanted = Math.min(PARTITIONS_MAX, all ? left : Math.max(0, left - image.partitionsIn(to)) / 2);
+        int most = image.featureLevel() >= FeatureLevel.PACKED_PARTITIONS
+                ? Math.clamp(image.partitionCount() / STEPS, PART_MAX, PARTITIONS_MAX)
+                : PART_MAX;
+        int wanted = Math.min(most, all ? left : Math.max(0, left - image.partitionsIn(to)) / 2);
         var next = new ArrayList<PartitionId>();
         // First each topic is divided evenly. Then topics with an odd number of partitions give one more.
-        for (int surplusMin = all ? Integer.MIN_VALUE : 2; next.size() < wanted; surplusMin--) {
+        for (int surplusMin = all ? Integer.MIN_VALUE : 2; next.size() < Math.min(wanted, PART_MAX); surplusMin--) {
             for (var topic : image.topicsByName()) {
                 take(topic, from, to, surplusMin, wanted, next);
             }
@@ -48,7 +65,7 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
                 to,
                 partitions.stream()
                         .filter(id -> image.groupOf(id).equals(Optional.of(from)))
-                        .limit(PARTITIONS_MAX)
+                        .limit(PART_MAX)
                         .toList());
     }
 
@@ -63,14 +80,32 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
             long surplus =
                     Collections.frequency(topic.groups(), from) - Collections.frequency(topic.groups(), to) - 2 * taken;
             for (int number = topic.partitionCount() - 1;
-                    number >= 0 && surplus >= surplusMin && next.size() < wanted;
+                    number >= 0 && surplus >= surplusMin && next.size() < wanted && taken < PART_MAX;
                     number--) {
                 if (topic.groups().get(number) == from && !next.contains(topic.partition(number))) {
                     next.add(topic.partition(number));
                     surplus -= 2;
+                    taken++;
                 }
             }
         }
+    }
+
+    /**
+     * Divides the partitions into at least one part of up to {@link #PART_MAX}. All those of a topic are in the same
+     * part.
+     */
+    public List<List<PartitionId>> parts() {
+        var parts = new ArrayList<List<PartitionId>>(List.of(new ArrayList<>()));
+        for (var ofTopic : partitions.stream()
+                .collect(Collectors.groupingBy(PartitionId::topicId, LinkedHashMap::new, Collectors.toList()))
+                .values()) {
+            if (parts.getLast().size() + ofTopic.size() > PART_MAX) {
+                parts.add(new ArrayList<>());
+            }
+            parts.getLast().addAll(ofTopic);
+        }
+        return parts;
     }
 
     /** The topics of the partitions, except for those that were deleted. */

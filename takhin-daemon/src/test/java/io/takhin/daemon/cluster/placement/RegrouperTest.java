@@ -25,6 +25,7 @@ import io.takhin.daemon.port.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,6 +72,31 @@ class RegrouperTest implements Regrouper.DataGroups {
                         "Adopt 1",
                         "snapshot 1"),
                 steps);
+    }
+
+    @Test
+    void aLargeClusterHandsOverMorePartitionsForTheSameSnapshots() throws IOException {
+        // Given
+        for (int n = 1; n <= 120; n++) {
+            decide(new MetadataCommand.CreateTopic(new TopicId(2, n), "t" + n, 125, 3, Map.of(), 0, null));
+        }
+        int before = metadata.partitionsIn(1);
+        var regrouping = Regrouping.next(metadata, 0, 1, true);
+        decide(new MetadataCommand.StartRegrouping(regrouping));
+
+        // When
+        decide(new Regrouper(this).run(regrouping, metadata, index));
+
+        // Then
+        assertEquals(before + 150, metadata.partitionsIn(1));
+        assertTrue(regrouping.partitions().stream().allMatch(groups[1]::has));
+        assertTrue(regrouping.partitions().stream()
+                .allMatch(id -> groups[0].partition(id).released()));
+        assertEquals(
+                List.of(4, 50, 50, 46),
+                regrouping.parts().stream().map(List::size).toList());
+        assertEquals(4, Collections.frequency(steps, "Adopt 1"));
+        assertEquals(1, Collections.frequency(steps, "snapshot 1"));
     }
 
     @Test
