@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import ch.qos.logback.classic.Level;
+import io.takhin.daemon.CapturedLog;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
@@ -41,9 +43,11 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.storage.internals.log.LogLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +59,9 @@ class RestingLogsTest {
 
     @TempDir
     Path temporary;
+
+    @RegisterExtension
+    final CapturedLog loader = new CapturedLog(LogLoader.class.getName());
 
     private TestStore store;
 
@@ -130,6 +137,27 @@ class RestingLogsTest {
         assertEquals(0, store.store().logs.size());
         assertEquals(List.of("0=a"), valuesFrom(log, 0));
         assertEquals(1, store.store().logs.size());
+    }
+
+    @Test
+    void logsNoErrorWhenALogOpensWhoseRecordsAreAllTrimmed() throws IOException {
+        // Given
+        var topic = store.create("orders", 1, Map.of());
+        append(log(topic, 0), "a");
+        store.trim(topic, 1);
+        idle();
+        assertEquals(0, store.store().logs.size());
+
+        // When
+        append(log(topic, 0), "b");
+
+        // Then
+        assertEquals(List.of("1=b"), valuesFrom(log(topic, 0), 1));
+        assertEquals(
+                List.of(),
+                loader.events().stream()
+                        .filter(event -> event.getLevel().equals(Level.ERROR))
+                        .toList());
     }
 
     @Test

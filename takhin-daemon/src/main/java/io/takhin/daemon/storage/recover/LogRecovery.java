@@ -93,10 +93,22 @@ public final class LogRecovery {
                 scanFlushed(segments.get(n));
             }
         }
+        if (segments.getLast().logBytes() == 0) {
+            createIndexes(segments.getLast());
+        }
         if (lastRun.clean()) {
             checkEnd();
         } else {
             checkUnflushed();
+        }
+    }
+
+    /** A segment gets its indexes with its first record, but Kafka's loader logs an error if it has none. */
+    private static void createIndexes(SegmentFiles empty) throws IOException {
+        for (var index : List.of(empty.offsetIndex(), empty.timeIndex())) {
+            if (Files.notExists(index)) {
+                Files.createFile(index);
+            }
         }
     }
 
