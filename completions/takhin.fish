@@ -2131,7 +2131,7 @@ function __takhin_names -a kind bootstrap context
         test $kind != servers; or set list cluster info
         test -z "$bootstrap"; or set -a list --bootstrap $bootstrap
         test -z "$context"; or set -a list --context $context
-        $program $list --timeout 1s </dev/null >/dev/null 2>&1
+        $program $list --timeout 3s </dev/null >/dev/null 2>&1
         set -g __takhin_listed $seen
     end
     __takhin_lines (__takhin_directory "$XDG_CACHE_HOME" .cache)/names/(string replace -a / _ -- $key)/$kind

@@ -2164,7 +2164,7 @@ _takhin_names() {
     [[ $1 != servers ]] || list=(cluster info)
     [[ -z $bootstrap ]] || list+=(--bootstrap "$bootstrap")
     [[ -z $context ]] || list+=(--context "$context")
-    ${(Q)words[1]} "${list[@]}" --timeout 1s </dev/null >/dev/null 2>&1
+    ${(Q)words[1]} "${list[@]}" --timeout 3s </dev/null >/dev/null 2>&1
     typeset -g _takhin_listed=$seen _takhin_listed_at=$SECONDS
   fi
   names=()

@@ -84,7 +84,7 @@ _takhin_names() {
     [[ $1 != servers ]] || list=(cluster info)
     [[ -z $bootstrap ]] || list+=(--bootstrap "$bootstrap")
     [[ -z $context ]] || list+=(--context "$context")
-    "${words[0]}" "${list[@]}" --timeout 1s </dev/null >/dev/null 2>&1
+    "${words[0]}" "${list[@]}" --timeout 3s </dev/null >/dev/null 2>&1
     _takhin_listed=$seen _takhin_listed_at=$SECONDS
   fi
   names=()

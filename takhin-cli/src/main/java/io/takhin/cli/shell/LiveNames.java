@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 record LiveNames(Supplier<Globals> globals, Clients clients) implements Suggestions.Names {
 
     private static final int FILES_MAX = 1000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     @Override
     public List<String> of(Completes.Kind kind, String prefix) {

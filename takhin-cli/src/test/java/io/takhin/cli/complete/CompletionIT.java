@@ -151,7 +151,7 @@ class CompletionIT {
 
         // Then
         assertEquals("fresh\n", result.out());
-        assertEquals("topic list --bootstrap new:1 --timeout 1s\n", Files.readString(home.resolve("calls")));
+        assertEquals("topic list --bootstrap new:1 --timeout 3s\n", Files.readString(home.resolve("calls")));
     }
 
     @Test
