@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state and the health of the cluster as this node knows them. Only {@link #confirm} blocks.
@@ -177,6 +178,11 @@ public record ClusterReports(
                                 + (view.controllerId().isPresent()
                                         ? ": " + ReplicaOutlook.startOrRemove(node.id())
                                         : "")));
+            } else if (view.silent().contains(node.id())) {
+                reasons.add(new Health.Reason(
+                        "node-down",
+                        "node " + node.id() + " has stopped answering; its partitions get other leaders after 2 to 2.5"
+                                + " times raft.electionTimeout"));
             }
         }
         view.problems().forEach(problem -> reasons.add(new Health.Reason(problem.code(), problem.text())));
@@ -189,7 +195,7 @@ public record ClusterReports(
         }
         int voters = (int) view.nodes().stream().filter(ClusterView.Node::voter).count();
         int alive = (int) view.nodes().stream()
-                .filter(node -> node.voter() && node.alive())
+                .filter(node -> node.voter() && node.alive() && !view.silent().contains(node.id()))
                 .count();
         int quorum = voters / 2 + 1;
         var warnings = HealthReasons.bounded(tally.racks.warnings(state.metadata()));
@@ -226,6 +232,7 @@ public record ClusterReports(
         private final PartitionNames underReplicated = new PartitionNames();
         private final Set<Integer> lagging = new TreeSet<>();
         private final RackLosses racks;
+        private @Nullable ByDataGroup<Outcome<PartitionStatus>> byGroup;
         private int failed;
         private int full;
         private String failure = "";
@@ -239,13 +246,22 @@ public record ClusterReports(
         }
 
         void add(TopicState topic) {
+            var statuses = byGroup().of(topic);
             for (int number = 0; number < topic.partitionCount(); number++) {
-                switch (partitions.get().status(topic.partition(number))) {
+                switch (statuses.apply(number)) {
                     case Outcome.Done<PartitionStatus>(var status) -> add(topic, number, status);
                     case Outcome.Rejected<PartitionStatus>(var rejection) -> add(topic, number, rejection);
                     case Outcome.Unknown<PartitionStatus> unknown -> leaderless.add(topic, number);
                 }
             }
+        }
+
+        /** A node that is starting has no partitions to ask. */
+        private ByDataGroup<Outcome<PartitionStatus>> byGroup() {
+            if (byGroup == null) {
+                byGroup = new ByDataGroup<>(partitions.get(), partitions.get()::status);
+            }
+            return byGroup;
         }
 
         private void add(TopicState topic, int number, PartitionStatus status) {

@@ -48,6 +48,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -269,6 +270,11 @@ final class GuardedBackend implements Backend {
     @Override
     public Outcome<PartitionReplicas> replicas(PartitionId partition) {
         return backend.replicas(partition);
+    }
+
+    @Override
+    public Predicate<TopicState> regularTopics() {
+        return backend.regularTopics();
     }
 
     @Override

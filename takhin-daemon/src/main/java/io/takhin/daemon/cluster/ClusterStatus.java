@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The state of the cluster as this node knows it, without requests to other nodes, and whether the node is ready. */
@@ -54,7 +56,16 @@ record ClusterStatus(
                 problem.isEmpty(),
                 problem,
                 problems(),
-                groups.metadata().standbys());
+                groups.metadata().standbys(),
+                silent());
+    }
+
+    /** A long election timeout delays what the cluster does about a node that hangs, but not the report. */
+    private Set<Integer> silent() {
+        return monitor.statuses().stream()
+                .map(NodeStatus::nodeId)
+                .filter(id -> monitor.silentMs(id) >= RaftOptions.SILENCE_MIN.toMillis() && isMember(id))
+                .collect(Collectors.toSet());
     }
 
     private ClusterView.Node member(RaftMember peer, boolean voter) {
@@ -105,14 +116,6 @@ record ClusterStatus(
             }
         }
         for (var member : monitor.statuses()) {
-            // A long election timeout delays what the cluster does about a node that hangs, but not the report.
-            if (monitor.silentMs(member.nodeId()) >= RaftOptions.SILENCE_MIN.toMillis() && isMember(member.nodeId())) {
-                problems.add(new NodeCondition.Problem(
-                        "node-down",
-                        "node " + member.nodeId() + " has not answered for more than "
-                                + RaftOptions.SILENCE_MIN.toSeconds()
-                                + "s; its partitions get other leaders after 2 to 2.5 times raft.electionTimeout"));
-            }
             if (!member.condition().serving() && isMember(member.nodeId())) {
                 problems.add(new NodeCondition.Problem(
                         "node-not-serving",

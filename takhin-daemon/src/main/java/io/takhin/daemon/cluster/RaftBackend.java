@@ -71,6 +71,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -342,6 +343,11 @@ public final class RaftBackend implements Backend {
     @Override
     public Outcome<PartitionReplicas> replicas(PartitionId partition) {
         return closed.get() ? Outcome.reject(Reason.NOT_READY, "the node is stopping") : views.replicas(partition);
+    }
+
+    @Override
+    public Predicate<TopicState> regularTopics() {
+        return views.regularTopics();
     }
 
     @Override

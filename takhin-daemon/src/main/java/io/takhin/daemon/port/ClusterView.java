@@ -16,6 +16,8 @@ import java.util.Set;
  * @param notReadyReason one line with the reason, empty when ready
  * @param problems other problems of members, as far as known
  * @param standbys the ids of the nodes that have no vote in the metadata group, but replicas of data groups like voters
+ * @param silent the ids of the nodes that have stopped answering, but still count as alive because the election timeout
+ *     is long
  */
 public record ClusterView(
         String clusterId,
@@ -25,13 +27,15 @@ public record ClusterView(
         boolean ready,
         String notReadyReason,
         List<NodeCondition.Problem> problems,
-        Set<Integer> standbys) {
+        Set<Integer> standbys,
+        Set<Integer> silent) {
 
     /** Copies the lists. */
     public ClusterView {
         nodes = List.copyOf(nodes);
         problems = List.copyOf(problems);
         standbys = Set.copyOf(standbys);
+        silent = Set.copyOf(silent);
     }
 
     /** A cluster whose members have no problems. */
@@ -42,12 +46,12 @@ public record ClusterView(
             List<Node> nodes,
             boolean ready,
             String notReadyReason) {
-        this(clusterId, nodeId, controllerId, nodes, ready, notReadyReason, List.of(), Set.of());
+        this(clusterId, nodeId, controllerId, nodes, ready, notReadyReason, List.of(), Set.of(), Set.of());
     }
 
     /** A copy for a node that is not ready, with the reason. */
     public ClusterView notReady(String reason) {
-        return new ClusterView(clusterId, nodeId, controllerId, nodes, false, reason, problems, standbys);
+        return new ClusterView(clusterId, nodeId, controllerId, nodes, false, reason, problems, standbys, silent);
     }
 
     /** Whether a member can have replicas of placed data groups: it is a voter or a standby. */

@@ -2,6 +2,7 @@ package io.takhin.daemon.port;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.ProducerState;
 import io.takhin.daemon.port.log.ActiveProducer;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The partitions of the cluster's topics: their leaders, replicas and offsets. {@link RecordBatches} has their records.
@@ -93,6 +95,14 @@ public interface Partitions extends ClusterState {
      */
     default Outcome<PartitionReplicas> replicas(PartitionId partition) {
         return status(partition).map(PartitionReplicas::of);
+    }
+
+    /**
+     * Returns a test for the topics whose partitions now have just the leader and replicas of their data groups: none
+     * is offline or being opened. Among those, one partition stands for all of its data group. Does not block.
+     */
+    default Predicate<TopicState> regularTopics() {
+        return _ -> false;
     }
 
     /** Completes when {@link #replicas} has a leader for every partition, usually immediately, or after one second. */

@@ -12,6 +12,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.port.NodeCondition;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -88,5 +89,20 @@ class ClusterReportsTest {
         assertEquals("opening logs: 3 of 10", notReady().message());
         assertNull(reports.explained(AdminError.of(ErrorCode.NO_LEADER, "no leader"))
                 .hint());
+    }
+
+    @Test
+    void doesNotCountANodeAsAliveThatHasStoppedAnswering() {
+        // Given
+        assertEquals(1, reports.health().alive());
+
+        // When
+        backend.silent = Set.of(1);
+
+        // Then
+        assertEquals(0, reports.health().alive());
+        assertEquals(
+                List.of("node-down"),
+                reports.health().reasons().stream().map(Health.Reason::code).toList());
     }
 }

@@ -63,6 +63,9 @@ public final class FakeBackend implements Backend {
     /** Whether two of three voters are unreachable. */
     volatile boolean quorumLost;
 
+    /** The nodes that have stopped answering. */
+    volatile Set<Integer> silent = Set.of();
+
     /** The problems of the cluster that the node reports. */
     volatile List<NodeCondition.Problem> problems = List.of();
 
@@ -256,7 +259,8 @@ public final class FakeBackend implements Backend {
                 ready,
                 ready ? "" : "opening logs: 3 of 10",
                 problems,
-                Set.of());
+                Set.of(),
+                silent);
         return electing || starting ? view.notReady("no leader of data-2") : view;
     }
 

@@ -7,6 +7,7 @@ import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.admin.ByDataGroup;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.TopicSummaries;
 import io.takhin.daemon.core.Outcome;
@@ -21,6 +22,7 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -37,26 +39,35 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
     public TopicList.Reply list(TopicList.Request request, Call call) {
         var image = call.read(backend.refresh(call.left()));
         var elsewhere = backend.sizesElsewhere().join();
+        var replicas = new ByDataGroup<>(backend, backend::replicas);
         return new TopicList.Reply(image.topicsByName().stream()
                 .filter(topic -> request.internal() || !TopicSummaries.isInternal(topic))
-                .map(topic ->
-                        TopicSummaries.summary(backend, topic, elsewhere).withUnderReplicated(underReplicated(topic)))
+                .map(topic -> TopicSummaries.summary(backend, topic, elsewhere)
+                        .withUnderReplicated(underReplicated(topic, replicas.of(topic))))
                 .toList());
     }
 
-    private int underReplicated(TopicState topic) {
+    private int underReplicated(TopicState topic, IntFunction<Outcome<PartitionReplicas>> found) {
         return (int) IntStream.range(0, topic.partitionCount())
-                .mapToObj(number -> replicas(topic, number))
-                .filter(replicas ->
-                        replicas.inSync().size() < replicas.replicas().size())
+                .filter(number -> found.apply(number) instanceof Outcome.Done<PartitionReplicas>(var all)
+                        && !all.inSync().equals(all.replicas())
+                        && lacksReplicas(reported(topic, number, all)))
                 .count();
     }
 
+    private static boolean lacksReplicas(PartitionReplicas replicas) {
+        return replicas.inSync().size() < replicas.replicas().size();
+    }
+
     private PartitionReplicas replicas(TopicState topic, int number) {
-        var placement = backend.metadata().control().placed(topic.groups().get(number));
         return backend.replicas(topic.partition(number)) instanceof Outcome.Done<PartitionReplicas>(var found)
-                ? found.reported(topic, number, placement.orElse(null))
+                ? reported(topic, number, found)
                 : UNKNOWN_REPLICAS;
+    }
+
+    private PartitionReplicas reported(TopicState topic, int number, PartitionReplicas all) {
+        var placement = backend.metadata().control().placed(topic.groups().get(number));
+        return all.reported(topic, number, placement.orElse(null));
     }
 
     public TopicDescription describe(TopicDescribe.Request request, Call call) {

@@ -285,7 +285,8 @@ public final class Replicas {
         return store.reopen(topic, partition);
     }
 
-    boolean noneOffline() {
+    /** Whether every partition of this node has a log that is online. Thread-safe. */
+    public boolean noneOffline() {
         return offline.isEmpty() && ending.isEmpty();
     }
 

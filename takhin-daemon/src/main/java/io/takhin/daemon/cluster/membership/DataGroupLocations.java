@@ -258,6 +258,15 @@ public final class DataGroupLocations {
                         .toList();
     }
 
+    /** Whether no member is known to have an offline replica. */
+    public boolean noneOffline() {
+        return groups.replicas().noneOffline()
+                && groups.metadata().members().stream()
+                        .flatMap(member -> monitor.status(member.id()).stream())
+                        .allMatch(status ->
+                                status.offline() == null || status.offline().isEmpty());
+    }
+
     /** The members of a data group whose replica of one of its partitions is offline. */
     public List<Integer> offline(int number, PartitionId partition, List<Integer> members) {
         var name = RaftGroupIds.dataName(number);

@@ -4,11 +4,14 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.PartitionLeader;
 import io.takhin.daemon.port.log.PartitionReplicas;
 import io.takhin.daemon.port.log.PartitionStatus;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Locations and replica states of partitions as known to this node, without requests to other nodes. */
 public record PartitionViews(PartitionLookup partitions, DataGroupLocations locations) {
@@ -72,6 +75,20 @@ public record PartitionViews(PartitionLookup partitions, DataGroupLocations loca
                     without(location.inSync(), offline),
                     offline);
         });
+    }
+
+    /** See {@link io.takhin.daemon.port.Partitions#regularTopics}. */
+    public Predicate<TopicState> regularTopics() {
+        if (!locations.noneOffline()) {
+            return _ -> false;
+        }
+        return topic -> Set.copyOf(topic.groups()).stream()
+                .flatMap(number -> partitions.groups().serving(number).stream())
+                .allMatch(group -> group.machine()
+                        .image()
+                        .topic(topic.id())
+                        .filter(placed -> placed.topic().groups().equals(topic.groups()))
+                        .isPresent());
     }
 
     private static List<Integer> without(List<Integer> nodes, List<Integer> offline) {
