@@ -94,6 +94,13 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 () -> groups.all()
                         .filter(this::isWorthASnapshot)
                         .forEach(group -> group.states().snapshot()));
+        every(
+                Duration.ofSeconds(1),
+                "take snapshots of partitions that were handed over",
+                () -> groups.data().stream()
+                        .filter(group ->
+                                group.machine().isComplete() && !group.machine().isDurable())
+                        .forEach(group -> group.states().snapshot()));
         scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
         scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);
         every(Duration.ofMillis(500), "evict producers", this::evict);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,6 +57,11 @@ public final class DataGroup implements ClusterMachine {
     private volatile DataGroupImage snapshotted;
     /** The offline partitions whose logs were emptied to copy all records. Used by the thread that recovers. */
     private final Set<PartitionId> emptied = new HashSet<>();
+
+    /** How often it has taken over partitions, and how many of these handovers a snapshot with all records includes. */
+    private final AtomicLong adoptions = new AtomicLong();
+
+    private final AtomicLong snapshottedAdoptions = new AtomicLong();
 
     /** Used by the thread that applies entries. */
     private ByteBuffer copy = ByteBuffer.allocate(0);
@@ -156,6 +162,9 @@ public final class DataGroup implements ClusterMachine {
             }
             case LogEffect.Adopt adopt -> {
                 var topic = adopt.topic();
+                if (!adopt.partitions().isEmpty()) {
+                    adoptions.incrementAndGet();
+                }
                 replicas.take(image.group(), adopt.partitions().stream());
                 replicas.place(image.group(), topic, image.partitionsOf(topic).toList());
                 adopt.partitions().forEach(id -> replicas.run(id, log -> LogEffects.adopt(log, image.partition(id))));
@@ -215,6 +224,14 @@ public final class DataGroup implements ClusterMachine {
         return offline().isEmpty();
     }
 
+    /**
+     * Whether it also has them after a crash. The Raft log lacks the records from before a handover, and a node that
+     * starts discards those that no snapshot names. Thread-safe.
+     */
+    public boolean isDurable() {
+        return isComplete() && snapshottedAdoptions.get() == adoptions.get();
+    }
+
     private Set<PartitionId> offline() {
         return replicas.noneOffline()
                 ? Set.of()
@@ -232,6 +249,7 @@ public final class DataGroup implements ClusterMachine {
                 .filter(id -> replicas.isOffline(id) && !taken.partition(id).released())
                 .collect(Collectors.toSet());
         long failures = replicas.offline().failures();
+        long adopted = incomplete.isEmpty() ? adoptions.get() : 0;
         return new Captured() {
             @Override
             public void flush() throws IOException {
@@ -253,6 +271,7 @@ public final class DataGroup implements ClusterMachine {
             @Override
             public void durable() throws IOException {
                 snapshotted = taken;
+                snapshottedAdoptions.accumulateAndGet(adopted, Math::max);
                 replicas.delete(taken.group(), deletable);
             }
         };

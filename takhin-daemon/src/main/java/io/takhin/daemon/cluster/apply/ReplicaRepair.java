@@ -126,6 +126,8 @@ record ReplicaRepair(
                     emptied.add(log.id());
                 }
                 source.run(log, state);
+                // The Raft log does not have these records, and the other member may leave.
+                log.flush();
                 return;
             } catch (IOException e) {
                 failure.addSuppressed(e);

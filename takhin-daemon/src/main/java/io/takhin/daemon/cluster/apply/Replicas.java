@@ -134,24 +134,17 @@ public final class Replicas {
         deleted = topics;
     }
 
-    /** Opens the logs of all groups' topics, which are then reverted to these images. */
+    /** Opens the logs of all groups' topics. Each is then reverted to the image of the newest group that has it. */
     public synchronized void open(Collection<DataGroupImage> groups, LogStore.Progress progress) throws IOException {
         var newest = new HashMap<TopicId, DataGroupImage.Placed>();
         var endOffsets = new HashMap<PartitionId, Long>();
+        // Also those that it has released: an older snapshot of the group before it would otherwise truncate the log,
+        // and nobody would write these records again.
+        groups.forEach(group -> take(group.group(), group.partitions()));
         for (var group : groups) {
-            take(
-                    group.group(),
-                    group.partitions().filter(id -> !group.partition(id).released()));
-            group.partitions().forEach(id -> {
-                var state = group.partition(id);
-                // A released partition is not truncated here: only the data group that took it over knows its end
-                // offset.
-                if (state.released()) {
-                    endOffsets.putIfAbsent(id, state.endOffset());
-                } else {
-                    endOffsets.put(id, state.endOffset());
-                }
-            });
+            group.partitions()
+                    .filter(id -> owns(group.group(), id))
+                    .forEach(id -> endOffsets.put(id, group.partition(id).endOffset()));
             for (var placed : group.topics()) {
                 hold(placed.topic().id(), group.group());
                 expectEnd(placed.topic().id(), placed.metadataIndex());

@@ -191,14 +191,17 @@ public final class RaftGroups {
         return all().allMatch(RaftReplica::isOpen) ? each(RaftReplica::lastEntry) : Map.of();
     }
 
-    /** The index up to which each data group is applied here, by name; without those that lack records on this node. */
+    /**
+     * The index up to which each data group is applied here, by name; without those that lack records on this node, or
+     * would after a crash.
+     */
     public Map<String, Long> complete() {
         var complete = new HashMap<String, Long>();
         for (var group : data.values()) {
             // The index is read first, so that the check below finds any replica that an entry up to this index took
             // offline.
             long applied = group.states().lastApplied();
-            if (group.machine().isComplete()) {
+            if (group.machine().isDurable()) {
                 complete.put(group.name(), applied);
             }
         }

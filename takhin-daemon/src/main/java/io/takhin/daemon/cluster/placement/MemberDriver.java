@@ -114,7 +114,7 @@ public final class MemberDriver {
     /** Whether a member has applied its own admission, and lacks no records. */
     private boolean isComplete(int id, DataGroupMember group) {
         return id == group.nodeId()
-                ? group.machine().isComplete()
+                ? group.machine().isDurable()
                 : monitor.alive(id)
                         && monitor.status(id)
                                 .filter(status -> status.hasAll(group.name(), group.membershipIndex()))

@@ -145,7 +145,9 @@ record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftG
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (TimeoutException e) {
+            throw new IOException("no answer within " + TIMEOUT.toSeconds() + "s", e);
+        } catch (ExecutionException e) {
             throw new IOException("no answer: " + e.getMessage(), e);
         }
     }

@@ -518,6 +518,58 @@ class ReplicaRecoveryTest {
         assertDoesNotThrow(captured::durable);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartDuringAHandoverKeepsTheRecordsThatTheGroupBeforeTheLastNeverHad(boolean released) throws IOException {
+        // Given: the first group's snapshot still has a partition that the second has continued and released
+        var node = node("a");
+        var release = DataGroup.toBytes(new DataCommand.Release(List.of(BROKEN)));
+        node.append(BROKEN, Records.batch("one"));
+        if (released) {
+            node.apply(release);
+        }
+        var first = node.group.image();
+        var child = takeOver(node);
+        var item = new AppendEntry.Item(BROKEN, AppendOrigin.CLIENT, Records.batch("two"));
+        child.apply(3, 1, new AppendEntry(1000, List.of(item)).toBytes(FeatureLevel.NEWEST));
+        child.apply(3, 2, release.duplicate());
+        child.capture().flush();
+        node.store.close();
+        nodes.remove(node);
+
+        // When it is killed
+        Files.delete(directory.resolve("a/.clean"));
+        try (var store =
+                new KafkaReplicaStore(StorageOptions.in(directory.resolve("a")), new KafkaTopicConfigRules(Map.of()))) {
+            var replicas = new Replicas(store);
+            var images = List.of(first, child.image());
+            replicas.open(images, (_, _) -> {});
+            images.forEach(
+                    image -> new DataGroup(image.group(), replicas, new Signals(), faults).load(image, Set.of()));
+
+            // Then
+            assertEquals(2, replicas.log(BROKEN).endOffset());
+        }
+    }
+
+    @Test
+    void recordsFromBeforeAHandoverAreNotDurableWithoutASnapshot() throws IOException {
+        // Given
+        var node = node("a");
+        node.append(BROKEN, Records.batch("one"));
+        var child = takeOver(node);
+        assertTrue(child.isComplete());
+        assertFalse(child.isDurable());
+
+        // When
+        var captured = child.capture();
+        captured.flush();
+        captured.durable();
+
+        // Then
+        assertTrue(child.isDurable());
+    }
+
     /** A new group on a node, which has taken over one partition. */
     private DataGroup takeOver(Node node) {
         var child = new DataGroup(1, node.replicas, new Signals(), faults);
