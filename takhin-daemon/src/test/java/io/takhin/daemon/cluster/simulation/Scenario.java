@@ -104,6 +104,7 @@ final class Scenario {
         createTopic(3);
         pass(loop.between(0, 3_000));
         runningCommands.add(CompletableFuture.runAsync(this::disturbNextHandover, cluster.outside()::start));
+        runningCommands.add(CompletableFuture.runAsync(this::losePowerAfterSteps, cluster.outside()::start));
         for (int missing = nodes - cluster.members().size(); missing > 0; missing--) {
             operator.addNode();
         }
@@ -118,6 +119,9 @@ final class Scenario {
         int what = random.nextInt(100);
         if (random.nextInt(4) == 0) {
             runningCommands.add(CompletableFuture.runAsync(this::disturbNextHandover, cluster.outside()::start));
+        }
+        if (random.nextInt(4) == 0) {
+            runningCommands.add(CompletableFuture.runAsync(this::losePowerAfterSteps, cluster.outside()::start));
         }
         if (what < 50) {
             fault(machine, what);
@@ -154,6 +158,36 @@ final class Scenario {
             }
             pass(Duration.ofMillis(50));
         }
+    }
+
+    /** Lets all nodes lose power soon after a step of a handover or a move, when the snapshots are behind. */
+    private void losePowerAfterSteps() {
+        var before = steps();
+        for (int waited = 0; waited < 2 * HANDOVER_POLLS_MAX; waited++) {
+            pass(Duration.ofMillis(50));
+            var now = steps();
+            if (!now.equals(before) && random.nextInt(4) == 0) {
+                pass(loop.between(0, loop.any(List.of(100, 2_000))));
+                observer.disturbed();
+                note("power loss after a step", now);
+                cluster.members().forEach(SimulatedMachine::losePower);
+                cluster.members().forEach(SimulatedMachine::start);
+                return;
+            }
+            before = now;
+        }
+    }
+
+    /** Changes with each step of a handover or a move. */
+    private List<?> steps() {
+        var metadata = cluster.metadata();
+        return metadata.control().placed().stream()
+                .map(group -> List.of(
+                        metadata.partitionsIn(group.group()),
+                        cluster.leader(cluster.dataGroup(group.group()))
+                                .map(leader -> leader.log.configuration().allVoters().size())
+                                .orElse(0)))
+                .toList();
     }
 
     private void note(String fault, Object where) {
