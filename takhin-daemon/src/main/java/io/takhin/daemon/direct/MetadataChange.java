@@ -67,7 +67,7 @@ record MetadataChange<T>(
                             new MetadataCommand.AlterConfigs(found.id(), change.set(), change.remove()));
                 }),
                 (_, after) -> after.topic(topic).orElseThrow(),
-                PartitionCapacity.partitionsForChange(change.set()) > 0);
+                false);
     }
 
     static MetadataChange<TopicState> delete(String topic) {

@@ -8,6 +8,7 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,13 +123,22 @@ final class MetadataWorker {
         };
     }
 
+    private static boolean addsConfigs(MetadataImage image, MetadataCommand command) {
+        return command instanceof MetadataCommand.AlterConfigs(var id, var set, var _)
+                && image.topic(id)
+                        .filter(topic -> PartitionCapacity.partitionsForChange(topic.configs(), set) > 0)
+                        .isPresent();
+    }
+
     private <T> DecidedChange<T> decide(MetadataImage image, PendingChange<T> pending, MetadataCommand command) {
         return switch (MetadataMachine.decide(image, command)) {
             case Decision.Rejected(var rejection) -> rejected(image, pending, rejection);
             case Decision.Accepted(var events) -> {
                 var after = image.with(events);
                 Outcome<T> answer = Outcome.done(pending.change.result().apply(image, after));
-                var capacityProblem = pending.change.grows() ? capacity.apply(after) : Optional.<Rejection>empty();
+                var capacityProblem = pending.change.grows() || addsConfigs(image, command)
+                        ? capacity.apply(after)
+                        : Optional.<Rejection>empty();
                 if (capacityProblem.isPresent()) {
                     yield rejected(image, pending, capacityProblem.get());
                 }

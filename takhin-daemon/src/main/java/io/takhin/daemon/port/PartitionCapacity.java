@@ -4,6 +4,7 @@ import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,12 +40,14 @@ public record PartitionCapacity(int partitionsMax, String setting) {
         return (int) (TopicState.chars(configs) / CONFIG_CHARS_EACH);
     }
 
-    /** The same for a change of configs, rounded up, because small changes add up. */
-    public static int partitionsForChange(Map<String, String> set) {
-        boolean relieves = set.entrySet().stream()
-                .allMatch(config ->
-                        RELIEVING.contains(config.getKey()) && config.getValue().length() <= NUMBER_CHARS_MAX);
-        return relieves ? 0 : (int) Math.ceilDiv(TopicState.chars(set), CONFIG_CHARS_EACH);
+    /** The same for what a change adds to the configs of a topic, rounded up, because small changes add up. */
+    public static int partitionsForChange(Map<String, String> before, Map<String, String> set) {
+        var added = new HashMap<>(set);
+        added.entrySet().removeIf(config -> {
+            var old = before.getOrDefault(config.getKey(), RELIEVING.contains(config.getKey()) ? "" : null);
+            return old != null && config.getValue().length() <= Math.max(old.length(), NUMBER_CHARS_MAX);
+        });
+        return (int) Math.ceilDiv(TopicState.chars(added), CONFIG_CHARS_EACH);
     }
 
     /**

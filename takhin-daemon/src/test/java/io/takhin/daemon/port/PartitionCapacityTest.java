@@ -10,6 +10,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 
 class PartitionCapacityTest {
@@ -38,10 +39,6 @@ class PartitionCapacityTest {
         // Then
         assertEquals(2, PartitionCapacity.partitionsFor(configs));
         assertEquals(0, PartitionCapacity.partitionsFor(Map.of("retention.ms", "5")));
-        assertEquals(3, PartitionCapacity.partitionsForChange(configs));
-        assertEquals(1, PartitionCapacity.partitionsForChange(Map.of("segment.ms", "5")));
-        assertEquals(
-                0, PartitionCapacity.partitionsForChange(Map.of("retention.ms", "5", "deletion.protection", "false")));
         assertTrue(TEN.refusal(1, with(configs), 5).isEmpty());
         assertEquals(
                 "the cluster would have 11 partitions (topic configs count as 2), but node 1 can host only 10: raise"
@@ -56,5 +53,18 @@ class PartitionCapacityTest {
         assertEquals(100, PartitionCapacity.share(100, 9, 7));
         assertEquals(100, PartitionCapacity.share(100, 1, 0));
         assertEquals(1 << 30, PartitionCapacity.share(Integer.MAX_VALUE, 3, 6));
+    }
+
+    @Test
+    void aChangeCountsOnlyWithWhatItAddsExceptToMakeRoom() {
+        // Given
+        var configs = Map.of("segment.ms", "5", "leader.replication.throttled.replicas", "0:1,".repeat(20));
+        ToIntFunction<Map<String, String>> count = set -> PartitionCapacity.partitionsForChange(configs, set);
+
+        // Then
+        assertEquals(0, count.applyAsInt(configs));
+        assertEquals(0, count.applyAsInt(Map.of("segment.ms", "600000", "retention.ms", "5")));
+        assertEquals(1, count.applyAsInt(Map.of("segment.bytes", "5")));
+        assertEquals(3, count.applyAsInt(Map.of("retention.ms", " ".repeat(200) + "5")));
     }
 }

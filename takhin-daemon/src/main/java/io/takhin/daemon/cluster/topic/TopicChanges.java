@@ -194,7 +194,9 @@ public final class TopicChanges {
     }
 
     public CompletableFuture<Outcome<TopicState>> alter(String name, ConfigChange change, ChangeOptions how) {
-        int memory = PartitionCapacity.partitionsForChange(change.set());
+        int memory = image().topic(name)
+                .map(topic -> PartitionCapacity.partitionsForChange(topic.configs(), change.set()))
+                .orElse(0);
         // Every node has the configs of all topics.
         return memory == 0
                 ? configure(name, change, how)
