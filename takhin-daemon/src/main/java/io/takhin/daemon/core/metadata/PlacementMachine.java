@@ -88,11 +88,16 @@ public final class PlacementMachine {
                 : placement.of(placement.groups().stream()
                         .map(group -> group.with(group.replicas(), null))
                         .toList());
-        // Requests for certain nodes end, like the reassignments that they would become.
-        var anywhere = next.requested().stream()
-                .filter(move -> move.target().nodes().isEmpty())
-                .toList();
-        return accept(image, next.balancing(true).requesting(anywhere), List.of());
+        // Requests for certain nodes end, like the reassignments that they would become. Their replication factors
+        // stay.
+        var targets = RequestedMove.byPartition(next.requested());
+        targets.replaceAll((_, target) -> ReplicaTarget.anywhere(target.replicas()));
+        targets.entrySet()
+                .removeIf(each -> image.groupOf(each.getKey())
+                        .flatMap(next::group)
+                        .filter(each.getValue()::isMetBy)
+                        .isPresent());
+        return accept(image, next.balancing(true).requesting(RequestedMove.grouped(targets)), List.of());
     }
 
     /** Places groups on nodes, and adds those with new numbers. */

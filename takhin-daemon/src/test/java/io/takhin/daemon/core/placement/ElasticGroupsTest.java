@@ -63,6 +63,22 @@ class ElasticGroupsTest {
     }
 
     @Test
+    void balancingKeepsTheReplicationFactorOfAReassignmentThatHasNotBegun() {
+        // Given
+        var topic = create("orders", 6, 1);
+        decide(new MetadataCommand.RequestMoves(IntStream.range(0, 6)
+                .mapToObj(n -> RequestedMove.of(new PartitionId(topic, n), ReplicaTarget.on(List.of(1, 2, 3))))
+                .toList()));
+
+        // When
+        decide(new MetadataCommand.Balance(true, List.of()));
+        settle();
+
+        // Then
+        assertTrue(IntStream.range(0, 6).allMatch(n -> group(topic, n).nodes().size() == 3));
+    }
+
+    @Test
     void newPartitionsAvoidDataGroupsWithoutAMajority() {
         create("one", 5, 1);
         create("two", 5, 2);
