@@ -211,7 +211,7 @@ public final class MemberMonitor {
     }
 
     /** Whether the node's port was found closed after its last answer. */
-    public boolean isPortClosed(int nodeId) {
+    private boolean isPortClosed(int nodeId) {
         var at = refused.get(nodeId);
         var last = lastAnswers.get(nodeId);
         // A new leader reports a recent reply of every follower, so its word counts only for nodes that never answer.

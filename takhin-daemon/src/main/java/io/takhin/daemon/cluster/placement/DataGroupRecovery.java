@@ -88,14 +88,16 @@ public record DataGroupRecovery(
     }
 
     /**
-     * Waits until the unreachable nodes of a data group acknowledge no records any more, in case they still run and
-     * have clients; see {@link MetadataLease}. Nodes whose port is closed have crashed, and need no wait.
+     * Waits until the unreachable nodes acknowledge no records of a data group any more, in case they still run and
+     * have clients; see {@link MetadataLease}. A refused connection does not prove a crash, since it may come from a
+     * firewall.
      */
     private void awaitExpiredLeases(String group, long deadline) {
         long leftMs = metadata.control().placed().stream()
                 .filter(placement -> RaftGroupIds.dataName(placement.group()).equals(group))
-                .flatMap(placement -> placement.nodes().stream())
-                .filter(node -> !monitor.alive(node) && !monitor.isPortClosed(node))
+                // A node that the data group is moving away from is still a member of it.
+                .flatMap(_ -> groups.metadata().members().stream().map(RaftMember::id))
+                .filter(node -> !monitor.alive(node))
                 .mapToLong(node -> groups.lease().duration().plus(POLL_MARGIN).toMillis() - monitor.silentMs(node))
                 .max()
                 .orElse(0);
