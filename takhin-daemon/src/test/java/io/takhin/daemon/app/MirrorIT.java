@@ -782,6 +782,17 @@ class MirrorIT {
 
         // Then
         assertNull(sync("late").problem());
+
+        // When: without an offset, a consumer with default settings starts at the end
+        commit(there, "late", "m-promoted", 0);
+        here.deleteConsumerGroupOffsets("late", Set.of(new TopicPartition("m-promoted", 0)))
+                .all()
+                .get();
+
+        // Then
+        assertContains(
+                sync("late").problem(), "it has offset 0 in the promoted m-promoted-0 at the source, but none here");
+        there.deleteConsumerGroups(List.of("late")).all().get();
     }
 
     @Test

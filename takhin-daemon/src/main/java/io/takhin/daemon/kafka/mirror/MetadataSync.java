@@ -306,18 +306,19 @@ final class MetadataSync {
                     .addKeyValue("topic", original.name())
                     .log("Created the copy of a topic");
         } else if (copy.get().isMirroredBy(mirror.name())) {
-            if (original.partitions() > copy.get().partitionCount()) {
-                MirrorPorts.done(backend.addPartitions(
-                        original.name(),
-                        new NewPartitions(original.partitions(), ReplicaAssignment.NONE, mirror.name()),
-                        ChangeOptions.DEFAULT));
-            }
+            // First, because a full node refuses more partitions, and a longer retention must not wait for that.
             if (!configs.equals(copy.get().configs())) {
                 var removed = copy.get().configs().keySet().stream()
                         .filter(name -> !configs.containsKey(name))
                         .toList();
                 MirrorPorts.done(backend.alterConfigs(
                         original.name(), new ConfigChange(configs, removed, mirror.name()), ChangeOptions.DEFAULT));
+            }
+            if (original.partitions() > copy.get().partitionCount()) {
+                MirrorPorts.done(backend.addPartitions(
+                        original.name(),
+                        new NewPartitions(original.partitions(), ReplicaAssignment.NONE, mirror.name()),
+                        ChangeOptions.DEFAULT));
             }
         }
     }

@@ -32,7 +32,7 @@ final class Notes {
     }
 
     /** A failure as one line. */
-    static String line(Exception failure) {
+    static String line(Throwable failure) {
         var message = failure.getMessage();
         return line(failure instanceof IOException && message != null ? message : failure.toString());
     }

@@ -174,8 +174,12 @@ final class OffsetUpdate {
                 ahead.computeIfPresent(partition, (_, there) -> local.offset() < there ? there : null));
         return ahead.entrySet().stream()
                 .findAny()
-                .map(one -> "it has advanced to offset " + one.getValue() + " in " + text(one.getKey())
-                        + " at the source since that topic was promoted; set that offset here with takhin group seek"
+                .map(one -> (here.containsKey(one.getKey())
+                                ? "it has advanced to offset " + one.getValue() + " in " + text(one.getKey())
+                                        + " at the source since that topic was promoted"
+                                : "it has offset " + one.getValue() + " in the promoted " + text(one.getKey())
+                                        + " at the source, but none here")
+                        + "; set that offset here with takhin group seek"
                         + (ahead.size() == 1 ? "" : ", and those of " + (ahead.size() - 1) + " more partitions"));
     }
 
@@ -258,7 +262,7 @@ final class OffsetUpdate {
                 if (offset.offset() >= 0 && offset.partition() >= 0) {
                     want(source, copy, new Committed(partition, offset.offset(), offset.metadata()));
                 }
-            } else if (offset.offset() > 0
+            } else if (offset.offset() >= 0
                     && round.mirror.promoted().contains(offset.topic())
                     && ports.backend().metadata().topic(offset.topic()).isPresent()) {
                 promoted.put(partition, offset.offset());

@@ -121,7 +121,8 @@ final class Promotion {
             ends = quietEnds(source, topics);
         } catch (IOException e) {
             obstacle("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
-            warnings.add("consumer groups continue from the offsets that were copied last, and may read records again;"
+            warnings.add("consumer groups continue from the offsets that were copied last, unless those are older than"
+                    + " groups.offsetsRetention, and may read records again;"
                     + " one whose offsets were changed here continues from those and may skip records, even if it is"
                     + " not named below: check takhin group lag before you start it");
             warnOfLastUpdate();

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
@@ -27,6 +26,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A blocking connection to one broker of a source. Used by one thread; any thread may close it.
@@ -68,11 +68,7 @@ final class SourceConnection implements AutoCloseable {
         tcp.connect(new InetSocketAddress(address.host(), address.port()), leftMs(deadlineNanos, CONNECT_MS));
         tcp.setTcpNoDelay(true);
         tcp.setSoTimeout(leftMs(deadlineNanos, SILENCE_MS));
-        var tls = source.tls();
-        if (tls != null) {
-            socket = SourceLogin.encrypt(tcp, address, tls);
-        }
-        var supported = supportedVersions(source, deadlineNanos);
+        var supported = greet(source.tls(), deadlineNanos);
         SourceCluster.require(supported.errorCode(), "listing its versions");
         supported.apiKeys().forEach(api -> versions.put(api.apiKey(), api.maxVersion()));
         var sasl = source.sasl();
@@ -81,16 +77,19 @@ final class SourceConnection implements AutoCloseable {
         }
     }
 
-    /** With TLS 1.3 a client learns only at its first request that the broker has refused it. */
-    private ApiVersionsResponseData supportedVersions(MirrorSource source, long deadlineNanos) throws IOException {
+    /** A broker that refuses a client just closes the connection: with TLS 1.3, only after the handshake. */
+    private ApiVersionsResponseData greet(MirrorSource.@Nullable Tls tls, long deadlineNanos) throws IOException {
         try {
-            return (ApiVersionsResponseData) exchange(new ApiVersionsRequestData(), (short) 0, deadlineNanos);
-        } catch (SocketException | SSLException e) {
-            if (source.tls() == null) {
-                throw e;
+            if (tls != null) {
+                socket = SourceLogin.encrypt(tcp, address, tls);
             }
-            throw new IOException(
-                    e.getMessage() + "; check whether it requires a client certificate, and trusts this one", e);
+            return (ApiVersionsResponseData) exchange(new ApiVersionsRequestData(), (short) 0, deadlineNanos);
+        } catch (SocketException e) {
+            throw tls == null
+                    ? e
+                    : new IOException(
+                            e.getMessage() + "; check whether it requires a client certificate, and trusts this one",
+                            e);
         }
     }
 

@@ -86,8 +86,9 @@ final class SourceSecurity {
         return acls;
     }
 
-    /** The quotas of a source, as changes. */
-    static List<SecurityChange.AlterQuota> quotas(SourceCluster source, HostPort broker) throws IOException {
+    /** The quotas of a source, as changes; those that this cluster can't express get a note. */
+    static List<SecurityChange.AlterQuota> quotas(SourceCluster source, HostPort broker, Notes notes)
+            throws IOException {
         var response =
                 source.call(broker, new DescribeClientQuotasRequestData(), 1, DescribeClientQuotasResponseData.class);
         SourceCluster.require(response.errorCode(), "its quotas");
@@ -106,6 +107,10 @@ final class SourceSecurity {
                     names.get(ClientQuotaEntity.IP),
                     limits,
                     List.of()));
+        }
+        // An export or a backup would turn it into the default.
+        if (quotas.removeIf(quota -> Quota.OTHERS.equals(quota.user()) || Quota.OTHERS.equals(quota.clientId()))) {
+            notes.add("a quota for the literal name * can't be taken over: here that stands for the default");
         }
         return quotas;
     }
@@ -130,12 +135,7 @@ final class SourceSecurity {
 
     void copyQuotas(SourceCluster source, HostPort broker, Notes notes) throws IOException {
         var there = new LinkedHashSet<QuotaLimit>();
-        for (var quota : quotas(source, broker)) {
-            if (Quota.OTHERS.equals(quota.user()) || Quota.OTHERS.equals(quota.clientId())) {
-                // An export or a backup would turn it into the default.
-                notes.add("a quota for the literal name * can't be taken over: here that stands for the default");
-                continue;
-            }
+        for (var quota : quotas(source, broker, notes)) {
             var wanted = new ClientQuota(quota.user(), quota.clientId(), quota.address(), new TreeMap<>(quota.set()));
             QuotaLimit.of(wanted).forEach(there::add);
             if (ports.backend().metadata().security().clientQuotas().stream()

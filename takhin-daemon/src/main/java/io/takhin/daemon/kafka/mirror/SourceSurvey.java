@@ -130,7 +130,8 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
             notes.add(settings.acls() ? Notes.line(e) : "ACLs follow only with --acls");
         }
         try {
-            int quotas = SourceSecurity.quotas(source, source.answering()).size();
+            int quotas =
+                    SourceSecurity.quotas(source, source.answering(), notes).size();
             if (quotas > 0 && !settings.quotas()) {
                 notes.add("the source's quotas, " + quotas + ", follow only with --quotas");
             }

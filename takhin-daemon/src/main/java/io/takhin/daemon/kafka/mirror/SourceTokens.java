@@ -11,10 +11,12 @@ import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,7 +72,11 @@ public final class SourceTokens {
         try {
             return request.token.get(SourceConnection.leftMs(deadlineNanos, TOKEN_MS), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e);
+            var cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IOException(
+                    "the token endpoint: "
+                            + (cause instanceof UnknownHostException ? "unknown host" : Notes.line(cause)),
+                    e);
         } catch (TimeoutException | CancellationException e) {
             throw new SocketTimeoutException("timed out waiting for the token endpoint");
         } catch (InterruptedException e) {
@@ -84,6 +90,8 @@ public final class SourceTokens {
         var http = (HttpURLConnection) URI.create(sasl.tokenUrl()).toURL().openConnection();
         try {
             http.setInstanceFollowRedirects(false);
+            // Otherwise the JDK would read the rest of an abandoned response in the background, without a timeout.
+            http.setRequestProperty("Connection", "close");
             http.setRequestProperty(
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(utf8(sasl.user() + ":" + sasl.secret())));
@@ -95,10 +103,10 @@ public final class SourceTokens {
                                 : "&scope=" + URLEncoder.encode(sasl.scope(), StandardCharsets.UTF_8))));
             }
             if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException("the token endpoint answered with status " + http.getResponseCode());
+                throw new IOException("it answered with status " + http.getResponseCode());
             }
             return accessToken(http.getInputStream().readNBytes(TOKEN_BYTES_MAX))
-                    .orElseThrow(() -> new IOException("the token endpoint returned no token"));
+                    .orElseThrow(() -> new IOException("it returned no token"));
         } finally {
             http.disconnect();
         }
