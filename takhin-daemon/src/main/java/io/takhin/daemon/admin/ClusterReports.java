@@ -198,11 +198,15 @@ public record ClusterReports(
                 .filter(node -> node.voter() && node.alive() && !view.silent().contains(node.id()))
                 .count();
         int quorum = voters / 2 + 1;
+        // Each of these nodes answers, but acknowledges no entries.
+        int stalled = (int) reasons.stream()
+                .filter(reason -> reason.code().equals(NodeCondition.Problem.STALLED))
+                .count();
         var warnings = HealthReasons.bounded(tally.racks.warnings(state.metadata()));
         return new Health(
                 reasons.isEmpty(),
                 view.ready(),
-                Math.max(0, Math.min(alive - quorum, tally.tolerance)),
+                Math.max(0, Math.min(alive - quorum, tally.tolerance) - stalled),
                 voters,
                 alive,
                 HealthReasons.bounded(reasons),

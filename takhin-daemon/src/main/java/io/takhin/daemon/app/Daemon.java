@@ -14,6 +14,7 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.metrics.MetricsReader;
+import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.OfflineReplica;
@@ -253,7 +254,7 @@ final class Daemon implements AutoCloseable {
             reports.start();
             backup.start();
             if (withConsensus) {
-                new IsolationWatch(opened::isIsolated, this::rejectConnections, closed::get).start();
+                new RedirectWatch(() -> redirectReason(opened), this::redirect, closed::get).start();
             }
         } catch (UnsupportedLevelException e) {
             awaitNewerRelease(String.valueOf(e.getMessage()));
@@ -275,9 +276,18 @@ final class Daemon implements AutoCloseable {
         start.awaitShutdown();
     }
 
-    private void rejectConnections(boolean away) {
-        checks.isolated(away);
-        kafka.listeners().rejectConnections(away);
+    private Optional<String> redirectReason(Backend opened) {
+        if (opened.isIsolated()) {
+            return Optional.of("the node knows no leader");
+        }
+        return probe.isStalled() && opened.cluster().nodes().size() > 1
+                ? Optional.of("the node's disk hangs")
+                : Optional.empty();
+    }
+
+    private void redirect(Optional<String> reason) {
+        checks.redirecting(reason);
+        kafka.listeners().rejectConnections(reason.isPresent());
     }
 
     /** Waits until the node belongs to a cluster; false if the daemon is closed first. */

@@ -35,7 +35,7 @@ final class NodeChecks implements ProbeServer.Checks {
     private final NodeFaults faults;
     private final BooleanSupplier closed;
     private final Supplier<Optional<String>> metrics;
-    private volatile boolean isolated;
+    private volatile Optional<String> redirecting = Optional.empty();
     private @Nullable Result deadlock;
     private long deadlocksReadNanos;
 
@@ -93,9 +93,9 @@ final class NodeChecks implements ProbeServer.Checks {
         }
     }
 
-    /** Sets whether Kafka clients are redirected to other nodes because this one knows no leader. Thread-safe. */
-    void isolated(boolean away) {
-        isolated = away;
+    /** Sets why Kafka clients are redirected to other nodes; empty if they are not. Thread-safe. */
+    void redirecting(Optional<String> reason) {
+        redirecting = reason;
     }
 
     @Override
@@ -131,8 +131,9 @@ final class NodeChecks implements ProbeServer.Checks {
             return new Result(
                     false, "the node is starting: " + backend.cluster().notReadyReason());
         }
-        if (isolated) {
-            return new Result(false, "the node knows no leader and redirects clients to other nodes");
+        var reason = redirecting;
+        if (reason.isPresent()) {
+            return new Result(false, reason.get() + ", so it redirects clients to other nodes");
         }
         return faults.hasStorageFailed() ? new Result(false, "I/O error: see takhin health") : READY;
     }

@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.ProbeException;
 import java.util.List;
@@ -146,6 +147,11 @@ final class ProbeRunner implements AutoCloseable {
                 .filter(check -> !check.equals(readiness))
                 .flatMap(check -> failure(check).stream())
                 .toList();
+    }
+
+    /** Whether the disk has neither completed nor failed the check's write for a long time. */
+    boolean isStalled() {
+        return reasons().stream().anyMatch(reason -> reason.code().equals(NodeCondition.Problem.STALLED));
     }
 
     /** Returns why this node is not ready, once that has persisted. Other nodes show it in their health reports. */

@@ -86,14 +86,14 @@ class NodeChecksTest {
         assertEquals("200 ", send("HEAD", "/readyz"));
 
         // When
-        checks.isolated(true);
+        checks.redirecting(Optional.of("the node knows no leader"));
 
         // Then
-        assertEquals("503 the node knows no leader and redirects clients to other nodes\n", get("/readyz"));
+        assertEquals("503 the node knows no leader, so it redirects clients to other nodes\n", get("/readyz"));
         assertEquals("200 the process is alive\n", get("/livez"));
 
         // When
-        checks.isolated(false);
+        checks.redirecting(Optional.empty());
         closed.set(true);
 
         // Then

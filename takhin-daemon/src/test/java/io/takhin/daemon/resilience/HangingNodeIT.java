@@ -6,9 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.kafka.net.RawClient;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +46,9 @@ class HangingNodeIT {
             assertFalse(health.healthy());
             assertTrue(
                     health.reasons().stream()
-                            .anyMatch(reason -> reason.message().startsWith("node 2 has not answered")),
+                            .anyMatch(reason -> reason.message().startsWith("node 2 has stopped answering")),
                     health::toString);
+            assertEquals(List.of(2, 0), List.of(health.alive(), health.tolerance()));
         }
     }
 
@@ -63,6 +72,67 @@ class HangingNodeIT {
                     "the health names the cause",
                     () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout).reasons().stream()
                             .anyMatch(reason -> reason.message().startsWith("node 2: 20 of 20 file descriptors")));
+        }
+    }
+
+    @Test
+    void givesUpItsLeadershipAndItsClientsWhileItsDiskHangs() throws Exception {
+        try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
+                var client = cluster.admin(1)) {
+            // Given
+            var timeout = Duration.ofSeconds(10);
+            client.call(
+                    AdminMethods.TOPIC_CREATE,
+                    new TopicCreate.Request("t", 3, 3, Map.of(), false, false, false),
+                    timeout);
+            BooleanSupplier leads = () ->
+                    client
+                            .call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("t"), timeout)
+                            .partitions()
+                            .stream()
+                            .anyMatch(partition -> "2".equals(partition.leader()));
+            ServeCluster.await("node 2 leads a partition", leads);
+            assertTrue(answers(cluster.ports(2).kafka()));
+
+            // When: opening a named pipe blocks until it has a reader
+            var file = ServeCluster.data(directory, 2).resolve("logs/.probe");
+            assertEquals(
+                    0,
+                    new ProcessBuilder("mkfifo", file.toString())
+                            .inheritIO()
+                            .start()
+                            .waitFor());
+
+            // Then
+            ServeCluster.await("another node leads", () -> !leads.getAsBoolean());
+            ServeCluster.await(
+                    "clients are refused", () -> !answers(cluster.ports(2).kafka()));
+            var health = client.call(AdminMethods.HEALTH, new Health.Request(), timeout);
+            assertTrue(
+                    health.reasons().stream().anyMatch(reason -> reason.code().equals("storage-stalled")),
+                    health::toString);
+
+            assertEquals(0, health.tolerance());
+
+            // When
+            Files.readAllBytes(file);
+
+            // Then
+            ServeCluster.await(
+                    "clients are served", () -> answers(cluster.ports(2).kafka()));
+            ServeCluster.await(
+                    "the cluster is healthy",
+                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
+                            .healthy());
+        }
+    }
+
+    private static boolean answers(int port) {
+        try (var client = new RawClient(port)) {
+            client.send(new ApiVersionsRequest.Builder().build(), 1);
+            return client.receive() != null;
+        } catch (IOException e) {
+            return false;
         }
     }
 }
