@@ -113,11 +113,12 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
 
     /**
      * A topic can have more replicas than it was created with, because its cluster has grown. A file with either number
-     * changes nothing, so that an old file does not take replicas away.
+     * changes nothing, so that an old file does not take replicas away. It has fewer after a reassignment.
      */
     private void changeReplicationFactor(ClusterState.Topic topic, TopicSummary known, TopicDefinition defined) {
         int wanted = topic.replicationFactor();
-        if (wanted > 0 && wanted != known.replicationFactor() && wanted != defined.replicationFactor()) {
+        if (wanted > known.replicationFactor()
+                || (wanted > 0 && wanted < known.replicationFactor() && wanted != defined.replicationFactor())) {
             add(
                     Action.ALTER,
                     topic.name(),

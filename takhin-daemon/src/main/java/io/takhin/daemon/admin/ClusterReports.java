@@ -185,7 +185,11 @@ public record ClusterReports(
                                 + " times raft.electionTimeout"));
             }
         }
-        view.problems().forEach(problem -> reasons.add(new Health.Reason(problem.code(), problem.text())));
+        view.problems().stream()
+                // A node without a metadata leader may be the one that is disconnected, and can't recover a data group.
+                .filter(problem ->
+                        view.controllerId().isPresent() || !problem.code().equals(NodeCondition.Problem.QUORUM_LOST))
+                .forEach(problem -> reasons.add(new Health.Reason(problem.code(), problem.text())));
         ListenerMismatch.among(view.nodes())
                 .ifPresent(text -> reasons.add(new Health.Reason(ListenerMismatch.CODE, text)));
         var tally = new Tally(view);

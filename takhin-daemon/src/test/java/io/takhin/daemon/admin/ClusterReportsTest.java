@@ -1,6 +1,7 @@
 package io.takhin.daemon.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -104,5 +105,18 @@ class ClusterReportsTest {
         assertEquals(
                 List.of("node-down"),
                 reports.health().reasons().stream().map(Health.Reason::code).toList());
+    }
+
+    @Test
+    void advisesNoRecoveryOfADataGroupWithoutAMetadataLeader() {
+        // Given
+        backend.problems = List.of(new NodeCondition.Problem("quorum-lost", "data-3 has lost 2 of its 3 replicas"));
+        assertTrue(reports.health().reasons().toString().contains("data-3"));
+
+        // When
+        backend.ready = false;
+
+        // Then
+        assertFalse(reports.health().reasons().toString().contains("data-3"));
     }
 }
