@@ -104,15 +104,16 @@ class HangingNodeIT {
                             .waitFor());
 
             // Then
-            ServeCluster.await("another node leads", () -> !leads.getAsBoolean());
             ServeCluster.await(
-                    "clients are refused", () -> !answers(cluster.ports(2).kafka()));
-            var health = client.call(AdminMethods.HEALTH, new Health.Request(), timeout);
-            assertTrue(
-                    health.reasons().stream().anyMatch(reason -> reason.code().equals("storage-stalled")),
-                    health::toString);
-
-            assertEquals(0, health.tolerance());
+                    "the health names the disk",
+                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout).reasons().stream()
+                            .anyMatch(reason -> reason.code().equals("storage-stalled")));
+            ServeCluster.await("another node leads", () -> !leads.getAsBoolean());
+            assertFalse(answers(cluster.ports(2).kafka()));
+            assertEquals(
+                    0,
+                    client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
+                            .tolerance());
 
             // When
             Files.readAllBytes(file);
