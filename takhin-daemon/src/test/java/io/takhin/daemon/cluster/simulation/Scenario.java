@@ -185,7 +185,8 @@ final class Scenario {
                 .map(group -> List.of(
                         metadata.partitionsIn(group.group()),
                         cluster.leader(cluster.dataGroup(group.group()))
-                                .map(leader -> leader.log.configuration().allVoters().size())
+                                .map(leader ->
+                                        leader.log.configuration().allVoters().size())
                                 .orElse(0)))
                 .toList();
     }
