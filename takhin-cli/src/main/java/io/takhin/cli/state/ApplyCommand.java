@@ -11,6 +11,7 @@ import io.takhin.cli.output.Failures;
 import io.takhin.cli.state.ApplyResult.Action;
 import io.takhin.cli.state.ApplyResult.Change;
 import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,6 +71,11 @@ public record ApplyCommand(Clients clients) implements Command {
     }
 
     private static Plan plan(Invocation invocation, AdminClient client, ClusterState wanted) throws IOException {
+        if (invocation.get(PRUNE) && Boolean.TRUE.equals(wanted.incomplete())) {
+            throw TakhinException.of(
+                            ErrorCode.USAGE, "the file says that it lacks topics, and --prune would delete them")
+                    .withHint("list them with a login that may describe all topics");
+        }
         var plan = new Plan(invocation.get(PRUNE));
         var timeout = invocation.globals().timeoutOrDefault();
         if (wanted.topics() != null) {

@@ -32,7 +32,10 @@ public record ClusterState(
         List<AclEntry> acls,
 
         @Doc("The quotas; if omitted, apply does not touch them.") @Nullable
-        List<Quota> quotas) {
+        List<Quota> quotas,
+
+        @Doc("In the output of topic list: whether it lacks topics. If so, apply refuses --prune.") @Nullable
+        Boolean incomplete) {
 
     @Doc("A topic.")
     public record Topic(
@@ -51,7 +54,13 @@ public record ClusterState(
             String id,
 
             @Doc("Ignored; in the output of topic list.") @Nullable
-            Long sizeBytes) {}
+            Long sizeBytes,
+
+            @Doc("Ignored; in the output of topic list.") @Nullable
+            Integer underReplicated,
+
+            @Doc("Ignored; in the output of topic list.") @Nullable
+            Integer lowestReplicationFactor) {}
 
     /** A user. The password itself is never part of the state. */
     @Doc("A user.")

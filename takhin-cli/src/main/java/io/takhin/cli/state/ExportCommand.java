@@ -79,7 +79,8 @@ public record ExportCommand(Clients clients) implements Command {
                     parts.contains(Part.QUOTAS)
                             ? client.call(SecurityMethods.QUOTA_LIST, new QuotaList.Request(), timeout)
                                     .quotas()
-                            : null);
+                            : null,
+                    null);
             var form = invocation.globals().output();
             if (form == OutputForm.TABLE || form == OutputForm.WIDE) {
                 invocation.console().out().write(Documents.yaml(state));
@@ -128,6 +129,8 @@ public record ExportCommand(Clients clients) implements Command {
                         topic.partitions(),
                         topic.replicationFactor(),
                         new TreeMap<>(topic.configs()),
+                        null,
+                        null,
                         null,
                         null))
                 .toList();

@@ -113,16 +113,18 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
 
     /**
      * A topic can have more replicas than it was created with, because its cluster has grown. A file with either number
-     * changes nothing, so that an old file does not take replicas away. It has fewer after a reassignment.
+     * changes nothing, so that an old file does not take replicas away. A partition that a reassignment has left with
+     * fewer gets them back.
      */
     private void changeReplicationFactor(ClusterState.Topic topic, TopicSummary known, TopicDefinition defined) {
         int wanted = topic.replicationFactor();
-        if (wanted > known.replicationFactor()
-                || (wanted > 0 && wanted < known.replicationFactor() && wanted != defined.replicationFactor())) {
+        var lowest = known.lowestReplicationFactor();
+        boolean isMet = wanted == known.replicationFactor() || wanted == defined.replicationFactor();
+        if (wanted > 0 && (!isMet || lowest != null)) {
             add(
                     Action.ALTER,
                     topic.name(),
-                    "replication factor: " + known.replicationFactor() + " -> " + wanted,
+                    "replication factor: " + (isMet ? lowest : (Integer) known.replicationFactor()) + " -> " + wanted,
                     dryRun -> client.call(
                             AdminMethods.TOPIC_ALTER,
                             new TopicAlter.Request(topic.name(), Map.of(), List.of(), dryRun, wanted),

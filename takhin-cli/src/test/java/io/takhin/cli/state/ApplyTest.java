@@ -144,6 +144,43 @@ class ApplyTest {
                 client.requests().contains(new TopicAlter.Request("orders", Map.of(), List.of(), false, inFile)));
     }
 
+    @Test
+    void restoresTheReplicationFactorOfPartitionsFromTheOutputOfTopicList() {
+        // Given: a reassignment has left a partition with one replica, and a node is down
+        var listed = new TopicSummary("orders", "id", 2, 3, 0).withReplicas(1, 1);
+        var client = cluster()
+                .answer(AdminMethods.TOPIC_LIST, new TopicList.Reply(List.of(listed)))
+                .answer(
+                        AdminMethods.TOPIC_DEFINITIONS,
+                        new TopicDefinitions.Reply(
+                                List.of(new TopicDefinition("orders", "id", 2, 3, 0, new TreeMap<>(), null))))
+                .answer(AdminMethods.TOPIC_ALTER, new TopicAlter.Reply(Change.CHANGED, false, "orders", List.of()));
+        var list = new CliRun(client);
+        assertEquals(ExitCode.OK, list.run("topic", "list", "-o", "yaml"));
+        var cli = new CliRun(client).in(list.out());
+
+        // When
+        var code = cli.run("apply", "-f", "-");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+        assertTrue(cli.out().contains("replication factor: 1 -> 3"), cli.out());
+        assertTrue(client.requests().contains(new TopicAlter.Request("orders", Map.of(), List.of(), false, 3)));
+    }
+
+    @Test
+    void prunesNothingByAListThatLacksTopics() {
+        // Given
+        var cli = new CliRun(cluster()).in("{topics: [], incomplete: true}");
+
+        // When
+        var code = cli.run("apply", "-f", "-", "--prune", "--yes");
+
+        // Then
+        assertEquals(ExitCode.USAGE, code);
+        assertTrue(cli.err().contains("it lacks topics"), cli.err());
+    }
+
     /** A cluster with the superuser ops and one ACL. */
     private static FakeAdminClient cluster() {
         return Replies.topics()

@@ -4,13 +4,11 @@ import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.log.PartitionReplicas;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -25,27 +23,18 @@ public final class TopicSummaries {
                 topic.name(),
                 topic.id().toString(),
                 topic.partitionCount(),
-                replicas(backend, topic),
+                Math.max(topic.replicationFactor(), replicas(backend, topic)),
                 sizeBytes(backend, topic, elsewhere));
     }
 
     /**
      * The replication factor to report. It can exceed the requested one if the cluster has grown since the topic was
-     * created. It is lower while a partition has a lower one, as after a reassignment to fewer nodes.
+     * created.
      */
     private static int replicas(Partitions backend, TopicState topic) {
-        var control = backend.metadata().control();
-        int lowest = Set.copyOf(topic.groups()).stream()
-                .flatMap(group -> control.placed(group).stream())
-                .mapToInt(DataGroupPlacement::replicas)
-                .min()
-                .orElse(topic.replicationFactor());
-        if (lowest < topic.replicationFactor()) {
-            return lowest;
-        }
         return backend.replicas(topic.partition(0)) instanceof Outcome.Done<PartitionReplicas>(var found)
-                ? Math.max(topic.replicationFactor(), found.replicas().size())
-                : topic.replicationFactor();
+                ? found.replicas().size()
+                : 0;
     }
 
     /** Size of one replica of each partition, in bytes. */

@@ -9,11 +9,14 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicDescription;
+import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.admin.topic.TopicSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -161,6 +164,15 @@ class ReassignmentIT {
 
     private static void changesTheReplicationFactor(ClusterProcesses cluster, Admin admin) throws Exception {
         cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, false));
+        get(admin.alterPartitionReassignments(Map.of(
+                        new TopicPartition(TOPIC, 1),
+                        Optional.of(
+                                new NewPartitionReassignment(replicas(admin, 1).subList(0, 2)))))
+                .all());
+        cluster.await(
+                "the list shows a partition with two replicas",
+                () -> Objects.equals(2, listed(cluster).lowestReplicationFactor()));
+        assertEquals(3, listed(cluster).replicationFactor());
         for (int replicas : List.of(4, 3)) {
             // When
             cluster.call(
@@ -175,12 +187,20 @@ class ReassignmentIT {
                                     && replicas(admin, n).size() == replicas));
             var described = cluster.call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(TOPIC));
             assertEquals(replicas, described.replicationFactor());
+            assertEquals(null, listed(cluster).lowestReplicationFactor());
             long groups = described.partitions().stream()
                     .map(TopicDescription.Partition::group)
                     .distinct()
                     .count();
             assertTrue(groups <= 4, groups + " data groups");
         }
+    }
+
+    private static TopicSummary listed(ClusterProcesses cluster) {
+        return cluster.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false)).topics().stream()
+                .filter(topic -> topic.name().equals(TOPIC))
+                .findAny()
+                .orElseThrow();
     }
 
     private static boolean isAtRest(ClusterProcesses cluster) {

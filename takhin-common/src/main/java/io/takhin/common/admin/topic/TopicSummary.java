@@ -15,16 +15,21 @@ public record TopicSummary(
 
         @Doc("The number of partitions with a replica that is not in sync; only in topic.list, and absent if it is 0.")
         @Nullable
-        Integer underReplicated) {
+        Integer underReplicated,
+
+        @Doc("The lowest replication factor of a partition, as after a reassignment to fewer nodes; only in topic.list,"
+                + " and absent unless it is below that of the topic.")
+        @Nullable
+        Integer lowestReplicationFactor) {
 
     /** A summary without the state of the replicas. */
     public TopicSummary(String name, String id, int partitions, int replicationFactor, long sizeBytes) {
-        this(name, id, partitions, replicationFactor, sizeBytes, null);
+        this(name, id, partitions, replicationFactor, sizeBytes, null, null);
     }
 
-    /** The same with this number of under-replicated partitions. */
-    public TopicSummary withUnderReplicated(int count) {
+    /** The same with the number of under-replicated partitions, and the lowest replication factor of a partition. */
+    public TopicSummary withReplicas(int count, @Nullable Integer lowest) {
         return new TopicSummary(
-                name, id, partitions, replicationFactor, sizeBytes, count == 0 ? null : (Integer) count);
+                name, id, partitions, replicationFactor, sizeBytes, count == 0 ? null : (Integer) count, lowest);
     }
 }

@@ -11,6 +11,8 @@ import io.takhin.daemon.admin.ByDataGroup;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.TopicSummaries;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorLink;
 import io.takhin.daemon.core.metadata.PartitionMoves;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -22,9 +24,11 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Methods topic.list, topic.describe and topic.definitions.
@@ -43,7 +47,7 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         return new TopicList.Reply(image.topicsByName().stream()
                 .filter(topic -> request.internal() || !TopicSummaries.isInternal(topic))
                 .map(topic -> TopicSummaries.summary(backend, topic, elsewhere)
-                        .withUnderReplicated(underReplicated(topic, replicas.of(topic))))
+                        .withReplicas(underReplicated(topic, replicas.of(topic)), lowerFactor(image, topic)))
                 .toList());
     }
 
@@ -53,6 +57,16 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
                         && !all.inSync().equals(all.replicas())
                         && lacksReplicas(reported(topic, number, all)))
                 .count();
+    }
+
+    /** The lowest replication factor of a partition; null unless it is below that of its topic. */
+    private static @Nullable Integer lowerFactor(MetadataImage image, TopicState topic) {
+        return Set.copyOf(topic.groups()).stream()
+                .flatMap(group -> image.control().placed(group).stream())
+                .map(DataGroupPlacement::replicas)
+                .filter(replicas -> replicas < topic.replicationFactor())
+                .min(Integer::compare)
+                .orElse(null);
     }
 
     private static boolean lacksReplicas(PartitionReplicas replicas) {
