@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.takhin.common.model.PartitionId;
@@ -81,6 +82,7 @@ class HostileEntriesIT {
                 var replicas = Records.done(cluster.node(1).replicas(broken));
                 return replicas.inSync().isEmpty() && replicas.offline().equals(List.of(1, 2, 3));
             });
+            assertFalse(cluster.node(1).regularTopics().test(compacted), "health must look at each partition");
             assertEquals(6, cluster.faults().skipped().size(), "two skipped entries on each node");
             cluster.stop(3);
             cluster.startNode(3);
@@ -88,6 +90,10 @@ class HostileEntriesIT {
             assertServes(cluster, good);
             Records.done(cluster.node(3).delete("broken", ChangeOptions.DEFAULT));
             assertEquals(List.of(), cluster.node(3).offlineReplicas());
+            RaftFixture.await(
+                    "one partition stands for its data group again",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> cluster.node(1).regularTopics().test(compacted));
             Replicas.assertIdentical(cluster, compacted);
             assertEquals(cluster.node(1).metadata(), cluster.node(3).metadata());
         }

@@ -20,6 +20,7 @@ import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.RecordedFaults;
@@ -615,5 +616,13 @@ class DirectBackendFaultTest {
                 rejection.message());
         done(served.createTopic(new NewTopic("third", 4, 1, Map.of()), ChangeOptions.DEFAULT));
         done(served.createTopic(new NewTopic("__consumer_offsets", 50, 1, Map.of()), ChangeOptions.DEFAULT));
+        var added = served.alterConfigs(
+                        "first", new ConfigChange(Map.of("segment.ms", "600000"), List.of()), ChangeOptions.DEFAULT)
+                .get();
+        assertEquals(
+                Reason.POLICY_VIOLATION,
+                ((Outcome.Rejected<?>) added).rejection().reason());
+        done(served.alterConfigs(
+                "first", new ConfigChange(Map.of("retention.ms", "600000"), List.of()), ChangeOptions.DEFAULT));
     }
 }

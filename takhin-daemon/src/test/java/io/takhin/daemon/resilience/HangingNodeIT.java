@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class HangingNodeIT {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     @TempDir
     Path directory;
 
@@ -32,15 +35,11 @@ class HangingNodeIT {
         try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_ELECTION_TIMEOUT", "10s"));
                 var client = cluster.admin(1)) {
             // Given
-            var timeout = Duration.ofSeconds(10);
-            ServeCluster.await(
-                    "the cluster is healthy",
-                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
-                            .healthy());
+            awaitHealthy(client);
 
             // When
             cluster.signal(2, "STOP");
-            var health = client.call(AdminMethods.HEALTH, new Health.Request(), timeout);
+            var health = health(client);
 
             // Then
             assertFalse(health.healthy());
@@ -57,11 +56,7 @@ class HangingNodeIT {
         try (var cluster = ServeCluster.start(directory, 3, Map.of());
                 var client = cluster.admin(1)) {
             // Given
-            var timeout = Duration.ofSeconds(10);
-            ServeCluster.await(
-                    "the cluster is healthy",
-                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
-                            .healthy());
+            awaitHealthy(client);
 
             // When
             var limit = new ProcessBuilder("prlimit", "--pid", String.valueOf(cluster.pid(2)), "--nofile=20:");
@@ -70,7 +65,7 @@ class HangingNodeIT {
             // Then
             ServeCluster.await(
                     "the health names the cause",
-                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout).reasons().stream()
+                    () -> health(client).reasons().stream()
                             .anyMatch(reason -> reason.message().startsWith("node 2: 20 of 20 file descriptors")));
         }
     }
@@ -80,14 +75,13 @@ class HangingNodeIT {
         try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
                 var client = cluster.admin(1)) {
             // Given
-            var timeout = Duration.ofSeconds(10);
             client.call(
                     AdminMethods.TOPIC_CREATE,
                     new TopicCreate.Request("t", 3, 3, Map.of(), false, false, false),
-                    timeout);
+                    TIMEOUT);
             BooleanSupplier leads = () ->
                     client
-                            .call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("t"), timeout)
+                            .call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("t"), TIMEOUT)
                             .partitions()
                             .stream()
                             .anyMatch(partition -> "2".equals(partition.leader()));
@@ -106,14 +100,11 @@ class HangingNodeIT {
             // Then
             ServeCluster.await(
                     "the health names the disk",
-                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout).reasons().stream()
+                    () -> health(client).reasons().stream()
                             .anyMatch(reason -> reason.code().equals("storage-stalled")));
             ServeCluster.await("another node leads", () -> !leads.getAsBoolean());
             assertFalse(answers(cluster.ports(2).kafka()));
-            assertEquals(
-                    0,
-                    client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
-                            .tolerance());
+            assertEquals(0, health(client).tolerance());
 
             // When
             Files.readAllBytes(file);
@@ -121,11 +112,16 @@ class HangingNodeIT {
             // Then
             ServeCluster.await(
                     "clients are served", () -> answers(cluster.ports(2).kafka()));
-            ServeCluster.await(
-                    "the cluster is healthy",
-                    () -> client.call(AdminMethods.HEALTH, new Health.Request(), timeout)
-                            .healthy());
+            awaitHealthy(client);
         }
+    }
+
+    private static Health health(HttpAdminClient client) {
+        return client.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT);
+    }
+
+    private static void awaitHealthy(HttpAdminClient client) {
+        ServeCluster.await("the cluster is healthy", () -> health(client).healthy());
     }
 
     private static boolean answers(int port) {

@@ -13,8 +13,9 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data group has its majority on two of five nodes, which reach only each other. */
 @Tag("long")
@@ -25,10 +26,14 @@ class DisconnectedMajorityTest {
     @TempDir
     Path directory;
 
-    @Test
-    void acknowledgesNothingOnceItIsRecoveredOnTheOtherSide() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void acknowledgesNothingOnceItIsRecoveredOnTheOtherSide(boolean connectionsAreRefused) {
         var loop = new EventLoop(1, false);
         var cluster = new SimulatedCluster(loop, directory, PlantedBug.NONE);
+        if (connectionsAreRefused) {
+            cluster.network().refuseWhereCut();
+        }
         var run = CompletableFuture.runAsync(() -> recover(cluster), cluster.outside()::start);
         loop.runUntil(run::isDone);
         run.join();

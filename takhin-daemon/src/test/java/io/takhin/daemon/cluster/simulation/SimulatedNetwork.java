@@ -35,6 +35,7 @@ final class SimulatedNetwork {
     private final Map<Link, Long> cutMs = new HashMap<>();
     private final Map<Link, Long> lastArrivalNanos = new HashMap<>();
     private final Set<Integer> slow = new HashSet<>();
+    private boolean refusesWhereCut;
 
     SimulatedNetwork(EventLoop loop, SimulatedCluster cluster) {
         this.loop = loop;
@@ -48,6 +49,11 @@ final class SimulatedNetwork {
     void cut(int one, int other) {
         cutMs.putIfAbsent(new Link(one, other), loop.nowMs());
         cutMs.putIfAbsent(new Link(other, one), loop.nowMs());
+    }
+
+    /** Lets cut links refuse connections from now on, as a firewall may. */
+    void refuseWhereCut() {
+        refusesWhereCut = true;
     }
 
     /** Delays all messages to a node, so that it lags without becoming unreachable. */
@@ -88,7 +94,7 @@ final class SimulatedNetwork {
     /** Sends a request from the present process of a node; the reply fails as that of a real connection does. */
     <T> CompletableFuture<T> call(int from, int to, Callable<CompletableFuture<T>> request) {
         var receiver = cluster.machine(to);
-        if (receiver.refusesConnections() && connects(from, to)) {
+        if (connects(from, to) ? receiver.refusesConnections() : refusesWhereCut) {
             return CompletableFuture.failedFuture(new ConnectException("Connection refused"));
         }
         var caller = cluster.machine(from).process();
