@@ -63,6 +63,10 @@ class HostileEntriesIT {
             // Given
             var good = create(cluster, "good", Map.of()).partition(0);
             var compacted = create(cluster, "compacted", Map.of("cleanup.policy", "compact"));
+            RaftFixture.await(
+                    "one partition stands for its data group",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> cluster.node(1).regularTopics().test(compacted));
 
             // When
             for (var attack : attacks(compacted.partition(0)).entrySet()) {
@@ -90,10 +94,6 @@ class HostileEntriesIT {
             assertServes(cluster, good);
             Records.done(cluster.node(3).delete("broken", ChangeOptions.DEFAULT));
             assertEquals(List.of(), cluster.node(3).offlineReplicas());
-            RaftFixture.await(
-                    "one partition stands for its data group again",
-                    RaftCluster.AWAIT_TIMEOUT,
-                    () -> cluster.node(1).regularTopics().test(compacted));
             Replicas.assertIdentical(cluster, compacted);
             assertEquals(cluster.node(1).metadata(), cluster.node(3).metadata());
         }
