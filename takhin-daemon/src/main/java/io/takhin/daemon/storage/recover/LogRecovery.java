@@ -93,7 +93,11 @@ public final class LogRecovery {
                 scanFlushed(segments.get(n));
             }
         }
-        if (segments.getLast().logBytes() == 0) {
+        // Not for a log that has never had a record: with indexes, it would open despite an invalid
+        // segment.index.bytes.
+        if (lastRun.clean()
+                && segments.getLast().baseOffset() > 0
+                && segments.getLast().logBytes() == 0) {
             createIndexes(segments.getLast());
         }
         if (lastRun.clean()) {
