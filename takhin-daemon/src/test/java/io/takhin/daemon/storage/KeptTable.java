@@ -13,7 +13,7 @@ final class KeptTable implements PartitionTable {
 
     private final Map<PartitionId, LogSummary> entries = new ConcurrentHashMap<>();
 
-    boolean intact = true;
+    boolean current = true;
 
     @Override
     public Optional<LogSummary> get(PartitionId partition) {
@@ -31,8 +31,13 @@ final class KeptTable implements PartitionTable {
     }
 
     @Override
-    public boolean wasIntact() {
-        return intact;
+    public boolean wasCurrent() {
+        return current;
+    }
+
+    @Override
+    public void confirm() {
+        // Tests set the result.
     }
 
     @Override

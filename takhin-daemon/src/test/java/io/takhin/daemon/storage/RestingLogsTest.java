@@ -219,7 +219,7 @@ class RestingLogsTest {
 
         // When
         store.table.put(topic.partition(0), outdated);
-        store.table.intact = false;
+        store.table.current = false;
         store.reopen();
 
         // Then

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -289,14 +290,18 @@ public final class BackupWriter {
                 .filter(wanted)
                 .collect(Collectors.toCollection(ArrayDeque::new));
         busy |= queue.stream().anyMatch(copy -> copy.pendingBytes() >= Upload.OBJECT_BYTES);
+        long left = pendingBytes(queue);
         while (!queue.isEmpty()) {
-            pendingBytes = queue.stream().mapToLong(PartitionCopy::pendingBytes).sum();
+            pendingBytes = left;
             var turn = Stream.generate(queue::poll)
                     .limit(Math.min(PARTITIONS_IN_TURN, queue.size()))
                     .toList();
             progressed = true;
+            left -= pendingBytes(turn);
             takeTurn(turn, wanted, awaited);
-            turn.stream().filter(wanted).forEach(queue::add);
+            var unfinished = turn.stream().filter(wanted).toList();
+            left += pendingBytes(unfinished);
+            queue.addAll(unfinished);
             if (!queue.isEmpty()) {
                 storeProgressIfDue();
             }
@@ -305,6 +310,10 @@ public final class BackupWriter {
         for (var partition : context.source.replacedSince(current.cut)) {
             Optional.ofNullable(copies.get(partition)).ifPresent(PartitionCopy::replaced);
         }
+    }
+
+    private static long pendingBytes(Collection<PartitionCopy> of) {
+        return of.stream().mapToLong(PartitionCopy::pendingBytes).sum();
     }
 
     /**
