@@ -47,8 +47,8 @@ public record BackupCreateCommand(Clients clients) implements Command {
     /** A temporary archive that has not grown for this long belongs to a run that was killed. */
     private static final Duration PARTIAL_KEPT = Duration.ofHours(1);
 
-    /** Two partitions at a time hide most of the latency, and their objects fit into the heap of a command. */
-    private static final int THREADS = 2;
+    /** The time for a small partition is mostly the latency of opening its log and of the store. */
+    private static final int THREADS = 6;
 
     private static final Argument<String> DESTINATION = Argument.one(
             "DESTINATION",

@@ -1,5 +1,6 @@
 package io.takhin.cli.backup;
 
+import java.util.concurrent.Semaphore;
 import io.takhin.cli.command.Globals;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 /** A cluster that {@code backup create} reads through the admin RPC. Thread-safe. */
 final class RemoteCluster implements ClusterSource {
 
+    /** Two large partitions at a time hide most of the latency, and their objects fit into the heap of a command. */
+    private static final int LARGE_UPLOADS_MAX = 2;
+
+    private static final int SMALL_BYTES_MAX = 1 << 20;
+
+    private final Semaphore largeUploads = new Semaphore(LARGE_UPLOADS_MAX);
     private final AdminClient client;
 
     /** Deadline for all requests together, by {@link System#nanoTime}. */
@@ -37,6 +44,7 @@ final class RemoteCluster implements ClusterSource {
 
     private final LongConsumer stored;
     private volatile Map<TopicId, String> names = Map.of();
+    private volatile Set<PartitionId> large = Set.of();
     private volatile long sizeBytes;
 
     /**
@@ -66,11 +74,28 @@ final class RemoteCluster implements ClusterSource {
         var cut = client.call(AdminMethods.BACKUP_CUT, new Cut.Request(), left());
         names = cut.metadata().names();
         sizeBytes = cut.extents().stream().mapToLong(Cut.Extent::sizeBytes).sum();
+        large = cut.extents().stream()
+                .filter(extent -> extent.sizeBytes() > SMALL_BYTES_MAX)
+                .map(Cut.Extent::id)
+                .collect(Collectors.toSet());
         return cut;
     }
 
     @Override
     public Upload.Result upload(BackupStore store, Upload upload) throws IOException {
+        if (!large.contains(upload.partition())) {
+            return copy(store, upload);
+        }
+        // The uploads that hold the permits have deadlines.
+        largeUploads.acquireUninterruptibly();
+        try {
+            return copy(store, upload);
+        } finally {
+            largeUploads.release();
+        }
+    }
+
+    private Upload.Result copy(BackupStore store, Upload upload) throws IOException {
         var topic = Objects.requireNonNull(names.get(upload.partition().topicId()), "in the cut");
         // From one offset earlier, for the batch before.
         var range = new ConsumeMessage.Range(

@@ -55,6 +55,10 @@ public final class BackupWriter {
     /** The maximum number of partitions in one round of uploads. Progress can only be stored between two rounds. */
     private static final int PARTITIONS_IN_TURN = 64;
 
+    /** A manifest takes time for each partition. The copy continues for at least this multiple of that time. */
+    private static final int COPYING_PER_MANIFEST = 20;
+
+    private static final long MANIFEST_NANOS_MAX = Duration.ofSeconds(5).toNanos();
     private static final int OBJECTS_IN_TURN = 2;
     private static final int PROBLEMS_LISTED = 20;
 
@@ -68,6 +72,7 @@ public final class BackupWriter {
     private @Nullable Timed cut;
     private OptionalLong renewedMs = OptionalLong.empty();
     private long manifestNanos;
+    private long manifestDurationNanos;
     private boolean progressed;
     private boolean busy;
 
@@ -366,8 +371,12 @@ public final class BackupWriter {
     }
 
     private void storeProgressIfDue() throws IOException {
-        if (options.nanos.getAsLong() - manifestNanos >= options.progressInterval.toNanos()) {
+        long startNanos = options.nanos.getAsLong();
+        if (startNanos - manifestNanos
+                >= Math.max(options.progressInterval.toNanos(), COPYING_PER_MANIFEST * manifestDurationNanos)) {
             storeProgress();
+            // Limited, because a store that stalled once must not suspend the manifests for hours.
+            manifestDurationNanos = Math.min(options.nanos.getAsLong() - startNanos, MANIFEST_NANOS_MAX);
         }
     }
 
