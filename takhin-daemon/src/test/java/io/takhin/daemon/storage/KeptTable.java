@@ -13,6 +13,9 @@ final class KeptTable implements PartitionTable {
 
     private final Map<PartitionId, LogSummary> entries = new ConcurrentHashMap<>();
 
+    private boolean confirmed;
+
+    /** False after a power loss. */
     boolean current = true;
 
     @Override
@@ -32,12 +35,12 @@ final class KeptTable implements PartitionTable {
 
     @Override
     public boolean wasCurrent() {
-        return current;
+        return current && confirmed;
     }
 
     @Override
     public void confirm() {
-        // Tests set the result.
+        confirmed = true;
     }
 
     @Override
