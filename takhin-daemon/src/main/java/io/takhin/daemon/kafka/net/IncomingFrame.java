@@ -73,6 +73,11 @@ final class IncomingFrame extends NetworkReceive {
         }
     }
 
+    /** Creates the memory of the connection's next frame. */
+    RequestMemory.Share nextMemory() {
+        return memory.next();
+    }
+
     /** Makes a channel receive its next frame into this object. */
     void receiveFrom(KafkaChannel channel) {
         RECEIVE.set(channel, this);

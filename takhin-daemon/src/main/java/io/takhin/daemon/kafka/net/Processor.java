@@ -194,7 +194,9 @@ final class Processor implements Runnable {
                 selector.register(id, added.channel());
                 var connection = new Connection(id, added.slot(), security.newLogin(), System.nanoTime());
                 connections.put(id, connection);
-                pipeline.channel(id).ifPresent(channel -> receiveNext(connection, channel, 0));
+                pipeline.channel(id)
+                        .ifPresent(
+                                channel -> receiveNext(connection, channel, 0, memory.share(connection.slot.shared())));
             } catch (IOException | RuntimeException e) {
                 added.slot().close();
                 LOG.atInfo().addKeyValue("connection", id).setCause(e).log("Could not set up a Kafka connection");
@@ -208,13 +210,9 @@ final class Processor implements Runnable {
                 + socket.getInetAddress().getHostAddress() + ":" + socket.getPort() + "-" + number + "-" + accepts++;
     }
 
-    private void receiveNext(Connection connection, KafkaChannel channel, int previousBytes) {
-        new IncomingFrame(
-                        connection.id,
-                        maxRequestBytes,
-                        previousBytes,
-                        memory.share(connection.slot.shared()),
-                        () -> pipeline.endInput(connection))
+    private void receiveNext(
+            Connection connection, KafkaChannel channel, int previousBytes, RequestMemory.Share share) {
+        new IncomingFrame(connection.id, maxRequestBytes, previousBytes, share, () -> pipeline.endInput(connection))
                 .receiveFrom(channel);
     }
 
@@ -225,7 +223,7 @@ final class Processor implements Runnable {
             frame.close();
             return;
         }
-        receiveNext(connection, channel.get(), frame.size());
+        receiveNext(connection, channel.get(), frame.size(), frame.nextMemory());
         pipeline.receive(connection, frame);
     }
 

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>When the memory is exhausted, one request at a time may exceed the limit, so that incomplete requests can't block
- * each other. An additional eighth is reserved for small requests, so that large ones don't delay them.
+ * each other. It must be the oldest of its connection, because a later one could wait for an earlier one that needs
+ * memory for its response. An additional eighth is reserved for small requests, so that large ones don't delay them.
  */
 final class RequestMemory {
 
@@ -86,9 +87,19 @@ final class RequestMemory {
         private long smallBytes;
         private long queuedBytes;
         private long largeBytes;
+        private boolean closed;
 
-        private Share(Usage ofAddress) {
+        /** That of the previous request of the connection, until this one is closed. */
+        private @Nullable Share previous;
+
+        private Share(Usage ofAddress, @Nullable Share previous) {
             this.ofAddress = ofAddress;
+            this.previous = previous;
+        }
+
+        /** Creates an empty share for the next request of the same connection. */
+        Share next() {
+            return new Share(ofAddress, this);
         }
 
         /** Reserves memory; false if it is not available. */
@@ -137,7 +148,8 @@ final class RequestMemory {
         }
 
         private boolean mayExceedLimit() {
-            return overLimit.compareAndSet(null, this) || overLimit.get() == this;
+            boolean isOldest = previous == null || previous.closed;
+            return isOldest && (overLimit.compareAndSet(null, this) || overLimit.get() == this);
         }
 
         /** Counts memory that is already in use. */
@@ -177,6 +189,8 @@ final class RequestMemory {
         /** Releases all memory. Idempotent. */
         @Override
         public void close() {
+            closed = true;
+            previous = null;
             removeLarge();
             unqueue();
             remove(bytes);
@@ -191,9 +205,9 @@ final class RequestMemory {
         return new Usage(total.bytesMax / 2);
     }
 
-    /** Creates an empty share for a new request from an address. */
+    /** Creates an empty share for the first request of a connection. */
     Share share(Usage ofAddress) {
-        return new Share(ofAddress);
+        return new Share(ofAddress, null);
     }
 
     /**

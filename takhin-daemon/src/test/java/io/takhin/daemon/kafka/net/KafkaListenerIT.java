@@ -445,6 +445,34 @@ class KafkaListenerIT {
     }
 
     @Test
+    void answersARequestAlthoughLaterOnesOfItsConnectionUseAllMemory() throws Exception {
+        // Given requests of 600 KB each that wait for an earlier one
+        listen(
+                limits(20, Duration.ofSeconds(30), 100),
+                List.of(new LargeResponses(), new Pending<JoinGroupRequest>(ApiKeys.JOIN_GROUP, false, unpipelined)));
+        var large = new ListGroupsRequestData().setStatesFilter(Collections.nCopies(3000, ""));
+        try (var client = new RawClient(listener.port())) {
+            client.send(ApiKeys.JOIN_GROUP, (short) 5, new JoinGroupRequestData(), 0);
+            var earlier = next(unpipelined);
+            for (int i = 1; i <= 8; i++) {
+                client.send(ApiKeys.LIST_GROUPS, (short) 4, large, i);
+            }
+            assertNull(waiting.poll(300, TimeUnit.MILLISECONDS));
+
+            // When
+            earlier.complete(Reply.of(new JoinGroupResponse(new JoinGroupResponseData(), (short) 5)));
+
+            // Then
+            assertEquals(0, client.receive().getInt());
+            for (int i = 1; i <= 8; i++) {
+                next(waiting).complete(Reply.of(new ListGroupsResponse(new ListGroupsResponseData())));
+                assertEquals(i, client.receive().getInt());
+            }
+            awaitAllMemoryFree();
+        }
+    }
+
+    @Test
     void limitsTheMemoryForResponsesThatClientsDoNotRead() throws Exception {
         // Given responses that are larger than the memory and the buffers of the sockets
         listen(
