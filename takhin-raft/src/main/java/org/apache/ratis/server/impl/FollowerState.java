@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * therefore becomes a candidate when the leader fails, finds that it is not a voter, and shuts down. A server that did
  * start as a listener never forgets its leader, and refuses its vote to a candidate that already counts it as a voter.
  * Here a listener is a follower that starts no elections, for as long as its newest configuration says so. Like every
- * server, it votes whenever it is asked (Raft §6).
+ * server, it votes whenever it is asked (Raft §6). The same holds for a server that is not in its own configuration,
+ * such as an empty replica whose leader fails before it has sent one.
  *
  * <p>In Ratis a granted pre-vote restarts the timer, so a candidate in a minority can keep the other members there
  * following a leader that they no longer reach. Here they forget that leader after an election timeout.
@@ -187,8 +188,7 @@ final class FollowerState extends Daemon {
                 if (!hasLostLeader(timeout)) {
                     return;
                 }
-                if (!isSilentFor(timeout)
-                        || server.getRaftConf().containsInConf(server.getId(), RaftPeerRole.LISTENER)) {
+                if (!isSilentFor(timeout) || !isVoter()) {
                     server.getState().setLeader(null, "election timeout");
                 } else {
                     // Cancels this timer.
@@ -198,6 +198,11 @@ final class FollowerState extends Daemon {
         } catch (RuntimeException e) {
             LOG.atWarn().addKeyValue("group", server.getMemberId()).setCause(e).log("An election could not start");
         }
+    }
+
+    /** Ratis requires this of a candidate. */
+    private boolean isVoter() {
+        return server.getRaftConf().containsInConf(server.getId());
     }
 
     private boolean hasLostLeader(TimeDuration timeout) {

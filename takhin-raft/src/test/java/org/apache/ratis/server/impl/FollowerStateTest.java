@@ -63,6 +63,26 @@ class FollowerStateTest {
     }
 
     @Test
+    void aReplicaWithoutAConfigurationOutlivesItsLeader() throws Exception {
+        try (var server = SingleServer.create(directory, RaftGroup.valueOf(GROUP), new BaseStateMachine())) {
+            // Given a leader that already counts the empty replica as a member
+            server.start();
+            var info = server.getDivision(GROUP).getInfo();
+            server.appendEntries(heartbeat());
+
+            // When several election timeouts pass
+            long start = System.nanoTime();
+            while (info.isAlive() && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(1)) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+            }
+
+            // Then
+            assertTrue(info.isAlive());
+            assertTrue(info.isFollower());
+        }
+    }
+
+    @Test
     void aFollowerForgetsASilentLeaderAlthoughItsPreVotesRestartItsTimer() throws Exception {
         var other = RaftPeer.newBuilder().setId("n3").setAddress("127.0.0.1:3").build();
         var group = RaftGroup.valueOf(GROUP, SingleServer.PEER, VOTER, other);
