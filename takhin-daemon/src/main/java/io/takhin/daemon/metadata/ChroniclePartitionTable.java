@@ -82,6 +82,15 @@ public final class ChroniclePartitionTable implements PartitionTable {
 
     /** Opens the table in a directory that only this process uses. */
     public static ChroniclePartitionTable open(Path directory) throws IOException {
+        return open(directory, Optional.empty());
+    }
+
+    /**
+     * Opens the table of a cluster's node, which counts as current after a kill as well. That is wrong if the volume
+     * has lost the page cache without a reboot. So the caller must replay the last appends before it serves clients,
+     * which finds each log whose entry is outdated.
+     */
+    public static ChroniclePartitionTable openBeforeReplay(Path directory) throws IOException {
         return open(directory, bootId());
     }
 
@@ -95,7 +104,8 @@ public final class ChroniclePartitionTable implements PartitionTable {
 
     static ChroniclePartitionTable open(Path directory, Optional<String> bootId) throws IOException {
         DurableFiles.createDirectories(directory);
-        // A copy of a running node's directory is as inconsistent as one after a power loss, but has another inode.
+        // A copy of a running node's directory is as inconsistent as one after a power loss, and usually has another
+        // inode.
         var inode = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
         var table = new ChroniclePartitionTable(directory, bootId.map(boot -> boot + " " + inode));
         table.load();

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * <p>A log rests only once its records are flushed and its recovery point and start offset are in the store's
  * checkpoints, so it needs no recovery whatever happens next. Its summary has the sizes and modification times that its
  * files had then. At a start, a log rests if its summary agrees with both the checkpoints and the files. All other logs
- * are opened and recovered, so an outdated or missing summary costs only time. Unless the machine has crashed, no
- * summary is outdated, so with many logs their files are compared later: by {@link #inspectSome}, and when a log opens.
+ * are opened and recovered, so an outdated or missing summary costs only time. If the table knows that no summary is
+ * outdated, then with many logs their files are compared later: by {@link #inspectSome}, and when a log opens.
  * Thread-safe.
  */
 final class RestingLogs {

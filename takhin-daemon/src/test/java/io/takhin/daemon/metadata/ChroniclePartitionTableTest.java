@@ -181,6 +181,20 @@ class ChroniclePartitionTableTest {
     }
 
     @Test
+    void isCurrentAfterAKillOnlyBeforeAReplay(@TempDir Path other) throws IOException {
+        // Given two tables that are not closed
+        ChroniclePartitionTable.open(directory).confirm();
+        ChroniclePartitionTable.openBeforeReplay(other).confirm();
+        // When
+        try (var standalone = ChroniclePartitionTable.open(directory);
+                var replayed = ChroniclePartitionTable.openBeforeReplay(other)) {
+            // Then
+            assertFalse(standalone.wasCurrent());
+            assertTrue(replayed.wasCurrent());
+        }
+    }
+
+    @Test
     void isNotCurrentAfterAStartThatDidNotConfirmIt() throws IOException {
         // Given
         crashAfter(ChroniclePartitionTable::confirm);
