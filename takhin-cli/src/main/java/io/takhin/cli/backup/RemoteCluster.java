@@ -1,9 +1,10 @@
 package io.takhin.cli.backup;
 
-import java.util.concurrent.Semaphore;
 import io.takhin.cli.command.Globals;
+import io.takhin.common.Pause;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.client.ConsumeStream;
 import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.backup.BackupStore;
@@ -17,6 +18,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,7 @@ final class RemoteCluster implements ClusterSource {
     private static final int LARGE_UPLOADS_MAX = 2;
 
     private static final int SMALL_BYTES_MAX = 1 << 20;
+    private static final Duration RETRY = Duration.ofMillis(50);
 
     private final Semaphore largeUploads = new Semaphore(LARGE_UPLOADS_MAX);
     private final AdminClient client;
@@ -104,7 +108,7 @@ final class RemoteCluster implements ClusterSource {
         var object = ByteBuffer.allocate(0);
         @Nullable Integer previous = null;
         boolean full = false;
-        try (var stream = client.consume(request.at(List.of(range)), left())) {
+        try (var stream = open(request.at(List.of(range)))) {
             for (var read = stream.next(left()); read.isPresent(); read = stream.next(left())) {
                 var batches = read.get().batches();
                 for (int at = batches.position(); at < batches.limit() && !full; ) {
@@ -131,6 +135,26 @@ final class RemoteCluster implements ClusterSource {
         var result = upload.store(store, object.flip(), !full, previous);
         stored.accept(object.limit());
         return result;
+    }
+
+    /** Waits for a free stream, because the node may allow fewer than this command has threads. */
+    private ConsumeStream open(ConsumeRequest request) throws IOException {
+        long endNanos = System.nanoTime() + left().toNanos();
+        while (true) {
+            try {
+                return client.consume(request, left());
+            } catch (TakhinException e) {
+                if (e.error().code() != ErrorCode.OVERLOADED || System.nanoTime() - endNanos >= 0) {
+                    throw e;
+                }
+            }
+            try {
+                Pause.of(RETRY);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while waiting for a stream");
+            }
+        }
     }
 
     private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {

@@ -62,6 +62,7 @@ class BackupCreateIT {
     void makesANewClusterOfASavedOne() throws Exception {
         try (daemons) {
             // Given
+            daemons.environment(Map.of("TAKHIN_LIMITS_CONSUME_STREAMS", "2"));
             daemons.startVoters(directory, 1, 2, 3);
             run("", 1, "topic", "create", "orders", "--partitions", "3", "--config", "retention.ms=-1");
             var records = IntStream.range(0, RECORDS)
