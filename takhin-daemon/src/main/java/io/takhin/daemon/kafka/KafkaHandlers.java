@@ -22,6 +22,7 @@ import io.takhin.daemon.kafka.net.ClientQuotas;
 import io.takhin.daemon.kafka.peer.NodeRequests;
 import io.takhin.daemon.kafka.produce.DescribeProducersHandler;
 import io.takhin.daemon.kafka.produce.InitProducerIdHandler;
+import io.takhin.daemon.kafka.produce.OvertakingBatches;
 import io.takhin.daemon.kafka.produce.ProduceHandler;
 import io.takhin.daemon.kafka.produce.ProducerIds;
 import io.takhin.daemon.kafka.produce.StuckProducers;
@@ -101,7 +102,7 @@ public final class KafkaHandlers implements AutoCloseable {
                 new SimpleHandler<>(ApiKeys.ELECT_LEADERS, cluster::electLeaders),
                 new SimpleHandler<>(ApiKeys.LIST_PARTITION_REASSIGNMENTS, reassignments::list),
                 new SimpleHandler<>(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, reassignments::alter),
-                new ProduceHandler(backend, appends, stuckProducers),
+                new ProduceHandler(backend, appends, stuckProducers, new OvertakingBatches()),
                 new SimpleHandler<>(
                         ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds, transactional)::handle),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(backend)::handle),

@@ -1,7 +1,7 @@
 package io.takhin.daemon.core.replica;
 
 /** Arithmetic for sequence numbers, which run from 0 to the largest int and continue at 0 (KIP-98). */
-final class Sequences {
+public final class Sequences {
 
     /**
      * A sequence number counts as earlier than another if it is at most this far before it. That is half of the range,
@@ -23,5 +23,10 @@ final class Sequences {
 
     static int next(int sequence) {
         return sequence == Integer.MAX_VALUE ? 0 : sequence + 1;
+    }
+
+    /** Whether a sequence number is earlier than another. */
+    public static boolean isBefore(int sequence, int other) {
+        return sequence != other && distance(sequence, other) <= BEFORE_MAX;
     }
 }

@@ -37,8 +37,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param appends checks and appends the records
  * @param stuck is told of the batches of evicted producers
+ * @param overtaking keeps a refusal from looking like a loss to the batches after it
  */
-public record ProduceHandler(Partitions backend, ClientAppends appends, StuckProducers stuck)
+public record ProduceHandler(
+        Partitions backend, ClientAppends appends, StuckProducers stuck, OvertakingBatches overtaking)
         implements ApiHandler<ProduceRequest> {
 
     private static final int QUICK_BYTES = 64 << 10;
@@ -137,6 +139,8 @@ public record ProduceHandler(Partitions backend, ClientAppends appends, StuckPro
         }
         var batches = ((MemoryRecords) data.records()).buffer();
         return open.append(data.index(), batches.duplicate(), request.acks() == -1, true, transaction)
+                .thenApply(outcome ->
+                        overtaking.reported(open.partition(data.index()), batches, outcome, System.nanoTime()))
                 .whenComplete((outcome, _) -> {
                     if (outcome instanceof Outcome.Rejected<?>(var rejection)
                             && rejection.reason() == Rejection.Reason.UNKNOWN_PRODUCER) {
