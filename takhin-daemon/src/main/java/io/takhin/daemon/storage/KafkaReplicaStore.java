@@ -211,14 +211,16 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
             // Records may be missing at the end, and are copied afterwards.
             long last = directory.segments().getLast().baseOffset();
             files.lowerRecoveryPoint(partition, Math.min(last, state.endOffset()));
-            var replaced = LogRepair.run(directory, state.startOffset(), state.endOffset(), source, () -> !opened);
-            if (replaced.isPresent()) {
-                return replaced;
-            }
+            return LogRepair.run(directory, state.startOffset(), state.endOffset(), source, () -> !opened);
         }
+        return OptionalInt.empty();
+    }
+
+    @Override
+    public void empty(TopicState topic, PartitionId partition) throws IOException {
         files.lowerRecoveryPoint(partition, 0);
         discard(topic, partition);
-        return OptionalInt.empty();
+        compactor.retry(partition);
     }
 
     @Override
@@ -237,6 +239,7 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
             throws IOException {
         close(partition);
         files.lowerRecoveryPoint(partition, 0);
+        compactor.retry(partition);
         var directory = opener.directory(topic, partition);
         DurableFiles.createDirectories(directory);
         return LogSalvage.run(PartitionDirectory.list(directory), state.startOffset(), state.endOffset(), others);

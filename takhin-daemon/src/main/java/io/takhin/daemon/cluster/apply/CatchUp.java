@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.PartitionState;
@@ -72,6 +73,18 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
                     start == OFFLINE
                             ? "the peer's replica of partition " + partition + " is offline"
                             : "the peer has no replica of partition " + partition);
+        }
+    }
+
+    /** Reads all records that {@link #run} would copy into an empty log, so that the source verifies them. */
+    void requireReadable(PartitionState snapshotState) throws IOException {
+        for (long offset = firstOffset(snapshotState); offset < snapshotState.endOffset(); ) {
+            var chunk = records(offset);
+            if (!chunk.hasRemaining()) {
+                throw new IOException("the peer has no records of partition " + partition + " at offset " + offset);
+            }
+            offset = BatchFormat.endOffsetAt(
+                    chunk, BatchHeader.readAll(chunk).getLast().position());
         }
     }
 

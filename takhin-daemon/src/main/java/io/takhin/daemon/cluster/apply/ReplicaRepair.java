@@ -75,8 +75,8 @@ record ReplicaRepair(
     }
 
     /**
-     * Replaces damaged batches by those of another member. Nothing is removed before a member has confirmed that it has
-     * the partition.
+     * Replaces damaged batches by those of another member. Nothing is removed before a member has shown that it can
+     * replace it.
      */
     private void repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
         var problem = replicas.offline()
@@ -92,6 +92,9 @@ record ReplicaRepair(
                 markIncomplete(partition);
                 var replaced = replicas.store().repair(topic, partition, state, source::records);
                 if (replaced.isEmpty()) {
+                    // The member may not know of its own damage yet, and this log may have the only valid copy.
+                    source.requireReadable(state);
+                    replicas.store().empty(topic, partition);
                     emptied.add(partition);
                 }
                 faults.replicaRepaired(

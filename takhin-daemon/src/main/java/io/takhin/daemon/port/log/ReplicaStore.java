@@ -69,13 +69,16 @@ public interface ReplicaStore extends LogStore {
      * Replaces the damaged batches of a failed log, after closing its files. {@link #reopen} opens it again.
      *
      * @param state the offsets that the log is reverted to afterwards
-     * @return the number of replaced batches; empty if the log was discarded because the bytes of replicas differ, so
-     *     that all records have to be copied
+     * @return the number of replaced batches; empty if the bytes of replicas differ, so that the caller has to
+     *     {@link #empty} the log and copy all records
      */
     default OptionalInt repair(TopicState topic, PartitionId partition, PartitionState state, Batches source)
             throws IOException {
         return OptionalInt.empty();
     }
+
+    /** Deletes the files of a log that {@link #repair} has closed. */
+    default void empty(TopicState topic, PartitionId partition) throws IOException {}
 
     /** The file that an operator creates to request a {@link #salvage}; empty if the store has no files. */
     default Optional<Path> salvageRequest(TopicState topic, PartitionId partition) {

@@ -179,6 +179,12 @@ public final class Compactor {
         }
     }
 
+    /** Compacts a log again whose compaction has failed, because its files are replaced. */
+    public void retry(PartitionId partition) {
+        failed.remove(partition);
+        problems.remove(partition);
+    }
+
     /** Excludes a log until the next start, so that it doesn't block the others. */
     private void failed(KafkaPartitionLog log, Exception e) {
         if (log.changes().isDeleted()) {

@@ -92,6 +92,10 @@ public final class LogRecovery {
                     && !files.has(String.valueOf(segments.get(n).offsetIndex().getFileName()))) {
                 scanFlushed(segments.get(n));
             }
+            // In other logs the gap in the offsets shows this.
+            if (n < firstToScan() && !rules.gapless() && segments.get(n).wasEmptied()) {
+                reportEmptied(segments.get(n));
+            }
         }
         // Not for a log that has never had a record: with indexes, it would open despite an invalid
         // segment.index.bytes.
@@ -127,6 +131,12 @@ public final class LogRecovery {
             n--;
         }
         return n;
+    }
+
+    private void reportEmptied(SegmentFiles segment) throws IOException {
+        reportLoss(segment.log(), 0, segment.baseOffset(), "the file is empty, but its index has entries");
+        Files.deleteIfExists(segment.offsetIndex());
+        Files.delete(segment.timeIndex());
     }
 
     private void scanFlushed(SegmentFiles segment) throws IOException {

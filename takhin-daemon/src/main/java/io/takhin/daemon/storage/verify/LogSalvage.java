@@ -78,6 +78,7 @@ public final class LogSalvage {
     private long rewrite(SegmentFiles segment, long end, boolean last) throws IOException {
         var temporary = Path.of(segment.log() + TEMPORARY);
         next = segment.baseOffset();
+        boolean emptied = segment.wasEmptied();
         try (var in = FileChannel.open(
                         segment.log(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 var out = FileChannel.open(
@@ -97,7 +98,7 @@ public final class LogSalvage {
                 }
                 next = batch.nextOffset();
             }
-            if (gapless || valid.skipped() || last) {
+            if (gapless || valid.skipped() || emptied || last) {
                 fill(out, end);
             }
             out.force(true);

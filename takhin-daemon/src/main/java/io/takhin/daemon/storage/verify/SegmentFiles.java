@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 
 /**
@@ -37,6 +38,20 @@ public record SegmentFiles(Path directory, long baseOffset) {
 
     public long logBytes() throws IOException {
         return Files.size(log());
+    }
+
+    /**
+     * Whether a closed segment has lost all its records. Compaction can leave an empty one too, but without an entry in
+     * its time index.
+     */
+    public boolean wasEmptied() throws IOException {
+        if (Files.notExists(timeIndex()) || (Files.exists(log()) && logBytes() > 0)) {
+            return false;
+        }
+        try (var index = Files.newInputStream(timeIndex())) {
+            var timestamp = index.readNBytes(Long.BYTES);
+            return !Arrays.equals(timestamp, new byte[timestamp.length]);
+        }
     }
 
     FileChannel openLog() throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
@@ -27,8 +28,10 @@ import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.OpenLog;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
+import io.takhin.daemon.storage.verify.PartitionDirectory;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.snapshot.Snapshot;
@@ -334,6 +337,58 @@ class ReplicaRecoveryTest {
         // Then
         assertEquals(Optional.empty(), node.replicas.offline().problem(BROKEN));
         assertArrayEquals(Files.readAllBytes(segment("b")), Files.readAllBytes(segment("a")));
+    }
+
+    @Test
+    void aDamagedCompactedLogIsKeptIfThePeerTurnsOutToBeDamagedToo() throws IOException {
+        // Given
+        var both = damaged(COMPACTED);
+        var node = both.getFirst();
+        var before = Files.readAllBytes(segment("a"));
+
+        // When
+        node.peers = List.of(query -> {
+            if (ReplicaQuery.read(ByteBuffer.wrap(query), RecordJson.Unknown.REFUSE) instanceof ReplicaQuery.Records) {
+                throw new IOException("a batch is damaged");
+            }
+            return both.getLast().group.answer(ByteBuffer.wrap(query));
+        });
+        node.group.recover(node);
+
+        // Then
+        assertArrayEquals(before, Files.readAllBytes(segment("a")));
+        assertEquals(List.of(), faults.repaired());
+    }
+
+    @Test
+    void anEmptiedSegmentOfACompactedLogIsNoticedAndSalvaged() throws IOException {
+        // Given two segments, of which the first is emptied on a stopped node
+        var node = new Node("a");
+        var peer = new Node("b");
+        for (var each : List.of(node, peer)) {
+            each.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
+            each.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 7)));
+            each.append(BROKEN, Records.batchAt(5, "one"));
+            OpenLog.of(each.store.replica(BROKEN).orElseThrow()).unified().roll();
+            each.append(BROKEN, Records.batchAt(5, "two"));
+            each.writeSnapshot();
+        }
+        node.store.close();
+        nodes.remove(node);
+        PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
+        Files.write(segment("a"), new byte[0]);
+        var restarted = new Node("a", node.snapshot);
+        restarted.log.addAll(node.log);
+        assertTrue(restarted.replicas.isOffline(BROKEN));
+
+        // When
+        Files.createFile(segment("a").resolveSibling("salvage"));
+        restarted.peers = List.of(query -> peer.group.answer(ByteBuffer.wrap(query)));
+        restarted.group.recover(restarted);
+
+        // Then
+        assertEquals(0, offsets(restarted).getFirst());
+        assertEquals(2, restarted.end(BROKEN));
     }
 
     /** Three nodes with 20 records. Each has one damaged batch, and has noticed that. */
