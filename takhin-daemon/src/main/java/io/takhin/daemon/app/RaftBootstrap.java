@@ -90,7 +90,7 @@ final class RaftBootstrap implements AutoCloseable {
         var logs = new KafkaReplicaStore(
                 LogOptions.of(configuration, data.resolve("logs"), memory),
                 rules,
-                ChroniclePartitionTable.openBeforeReplay(data.resolve("meta")));
+                ChroniclePartitionTable.open(data.resolve("meta")));
         var space = new FreeSpaceGuard(
                 FreeSpace.of(data), configuration.storage().freeSpaceReserve().bytes());
         var capacity = ProcessLimits.partitions(Runtime.getRuntime().maxMemory());

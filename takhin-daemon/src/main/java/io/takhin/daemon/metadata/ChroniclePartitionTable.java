@@ -8,11 +8,9 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -35,11 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>The map has no fsync and no write order, so after a kill or a power loss its pages may be of different ages, and a
  * lock in it may be held. A clean close therefore adds the checksum of the file to its name, and only a file that
  * matches its name is opened as a map again. Any other is searched for whole entries, which go into a new map;
- * Chronicle Map never sees it.
- *
- * <p>An entry is overwritten before it is removed. So after a kill, when the page cache has all writes, the search
- * finds no outdated entry. After a power loss it may. The file {@value #CONFIRMED} tells the two apart: it names the
- * boot of the machine. Thread-safe.
+ * Chronicle Map never sees it. That also finds entries that had been removed or replaced, which {@link PartitionTable}
+ * allows. Thread-safe.
  */
 public final class ChroniclePartitionTable implements PartitionTable {
 
@@ -54,88 +49,39 @@ public final class ChroniclePartitionTable implements PartitionTable {
     private static final String SUFFIX = ".cm3";
     private static final Pattern CLOSED =
             Pattern.compile(PREFIX + "([0-9]{1,9})-([0-9a-f]{8})" + Pattern.quote(SUFFIX));
-
-    /** Exists from {@link #confirm} until the table is opened again. */
-    private static final String CONFIRMED = "partitions.confirmed";
-
-    private static final int CONFIRMED_BYTES_MAX = 256;
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final long CAPACITY_MIN = 2048;
     private static final long GROWTH = 2;
 
     private final Path directory;
 
-    /** Identifies the page cache that the file is written through; empty if that is unknown. */
-    private final Optional<String> cache;
-
     /** Null without a file, and once the table is closed. Guarded by {@code this}, like the other fields. */
     private @Nullable ChronicleMap<byte[], byte[]> map;
 
     private long capacity;
-    private boolean current;
+    private boolean intact;
     private boolean closed;
 
-    private ChroniclePartitionTable(Path directory, Optional<String> cache) {
+    private ChroniclePartitionTable(Path directory) {
         this.directory = directory;
-        this.cache = cache;
     }
 
     /** Opens the table in a directory that only this process uses. */
     public static ChroniclePartitionTable open(Path directory) throws IOException {
-        return open(directory, Optional.empty());
-    }
-
-    /**
-     * Opens the table of a cluster's node, which counts as current after a kill as well. That is wrong if the volume
-     * has lost the page cache without a reboot. So the caller must replay the last appends before it serves clients,
-     * which finds each log whose entry is outdated.
-     */
-    public static ChroniclePartitionTable openBeforeReplay(Path directory) throws IOException {
-        return open(directory, bootId());
-    }
-
-    private static Optional<String> bootId() {
-        try {
-            return Optional.of(Files.readString(BOOT_ID).strip());
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    static ChroniclePartitionTable open(Path directory, Optional<String> bootId) throws IOException {
         DurableFiles.createDirectories(directory);
-        // A copy of a running node's directory is as inconsistent as one after a power loss, and usually has another
-        // inode.
-        var inode = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
-        var table = new ChroniclePartitionTable(directory, bootId.map(boot -> boot + " " + inode));
-        table.load();
-        return table;
-    }
-
-    private synchronized void load() throws IOException {
-        var mark = directory.resolve(CONFIRMED);
-        var confirmedIn = Files.exists(mark) ? Optional.of(readMark(mark)) : Optional.<String>empty();
-        DurableFiles.delete(mark);
+        var table = new ChroniclePartitionTable(directory);
         var files = new ArrayList<Path>();
         try (var found = Files.newDirectoryStream(directory, "partitions-*" + SUFFIX)) {
             found.forEach(files::add);
         }
-        boolean intact = files.size() == 1 && reopen(files.getFirst());
-        current = confirmedIn.isPresent() && (intact || confirmedIn.equals(cache));
-        if (!intact) {
+        if (files.size() != 1 || !table.reopen(files.getFirst())) {
             var entries = new HashMap<PartitionId, LogSummary>();
             for (var file : files) {
                 read(file, bytes -> SummaryCodec.search(bytes, entries));
                 Files.delete(file);
             }
-            putAll(entries);
+            table.putAll(entries);
         }
-    }
-
-    private static String readMark(Path file) throws IOException {
-        try (var in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(CONFIRMED_BYTES_MAX), StandardCharsets.US_ASCII);
-        }
+        return table;
     }
 
     private synchronized boolean reopen(Path file) throws IOException {
@@ -148,6 +94,7 @@ public final class ChroniclePartitionTable implements PartitionTable {
         // Otherwise a power loss could bring back both the name and the content that the file has now.
         DurableFiles.syncDirectory(directory);
         map = builder(capacity).createPersistedTo(file(capacity).toFile());
+        intact = true;
         return true;
     }
 
@@ -236,29 +183,13 @@ public final class ChroniclePartitionTable implements PartitionTable {
     @Override
     public synchronized void remove(PartitionId partition) {
         if (map != null) {
-            erase(map, SummaryCodec.key(partition));
-        }
-    }
-
-    /** Chronicle Map leaves the bytes of a removed entry in place. */
-    private static void erase(ChronicleMap<byte[], byte[]> from, byte[] key) {
-        if (from.replace(key, new byte[SummaryCodec.VALUE_BYTES]) != null) {
-            from.remove(key);
+            map.remove(SummaryCodec.key(partition));
         }
     }
 
     @Override
-    public synchronized boolean wasCurrent() {
-        return current;
-    }
-
-    @Override
-    public void confirm() {
-        try {
-            Files.writeString(directory.resolve(CONFIRMED), cache.orElse(""), StandardCharsets.US_ASCII);
-        } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("Could not mark the partition table as current; the next start takes longer");
-        }
+    public synchronized boolean wasIntact() {
+        return intact;
     }
 
     @Override
@@ -269,14 +200,11 @@ public final class ChroniclePartitionTable implements PartitionTable {
     @Override
     public synchronized void retain(Predicate<PartitionId> wanted) {
         if (map != null) {
-            var others = new ArrayList<PartitionId>();
             map.forEachEntry(entry -> {
-                var partition = SummaryCodec.partition(entry.key().get());
-                if (!wanted.test(partition)) {
-                    others.add(partition);
+                if (!wanted.test(SummaryCodec.partition(entry.key().get()))) {
+                    entry.doRemove();
                 }
             });
-            others.forEach(this::remove);
         }
     }
 

@@ -180,7 +180,7 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
             }
             progress.opened(openedCount.incrementAndGet(), pending.size());
         });
-        resting.started();
+        resting.removeStrays();
         flusher.syncDirectories(List.copyOf(recovered));
         DurableFiles.syncDirectory(options.directory());
         maintenance.expireProducers();

@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
  * <p>A log rests only once its records are flushed and its recovery point and start offset are in the store's
  * checkpoints, so it needs no recovery whatever happens next. Its summary has the sizes and modification times that its
  * files had then. At a start, a log rests if its summary agrees with both the checkpoints and the files. All other logs
- * are opened and recovered, so an outdated or missing summary costs only time. If the table knows that no summary is
- * outdated, then with many logs their files are compared later: by {@link #inspectSome}, and when a log opens.
- * Thread-safe.
+ * are opened and recovered, so an outdated or missing summary costs only time. After a clean shutdown no summary of an
+ * intact table is outdated, so with many logs their files are compared later: by {@link #inspectSome}, and when a log
+ * opens. Thread-safe.
  */
 final class RestingLogs {
 
@@ -132,7 +132,7 @@ final class RestingLogs {
     boolean resume(TopicState topic, PartitionId id, LastShutdown lastRun) {
         var summary = table.get(id);
         if (summary.isPresent()) {
-            boolean isLeftToInspection = table.wasCurrent() && !PartitionScans.areFew(all.size());
+            boolean isLeftToInspection = lastRun.clean() && table.wasIntact() && !PartitionScans.areFew(all.size());
             return isCheckpointed(summary.get(), lastRun)
                     && (isLeftToInspection || Summaries.isCurrent(summary.get(), store.opener.directory(topic, id)))
                     && !mayNeedCompaction(id, summary.get());
@@ -150,8 +150,8 @@ final class RestingLogs {
         return checkpoint.recoveryPoint() == log.endOffset() && checkpoint.startOffset() <= log.startOffset();
     }
 
-    /** Ends the start, after each log has been resumed or opened. Removes the summaries and offsets of no log. */
-    void started() {
+    /** Removes the summaries and offsets that belong to no log. */
+    void removeStrays() {
         store.files.removedUnless(this::hasFiles);
         if (table.size()
                 > all.values().stream()
@@ -159,7 +159,6 @@ final class RestingLogs {
                         .count()) {
             table.retain(all::containsKey);
         }
-        table.confirm();
     }
 
     /** Takes a log out of use. Returns Kafka's log, if that is open, for the caller to close. */

@@ -1,11 +1,9 @@
 package io.takhin.daemon.metadata;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.port.log.LogSummary;
@@ -13,19 +11,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChroniclePartitionTableTest {
 
     private static final int PAGE = 4096;
     private static final int SECTOR = 512;
-    private static final Optional<String> BOOT = Optional.of("boot");
 
     @TempDir
     Path directory;
@@ -67,12 +62,11 @@ class ChroniclePartitionTableTest {
             }
             table.remove(id(0));
             table.retain(id -> id.partition() != 1);
-            table.confirm();
         }
         // When
         try (var table = ChroniclePartitionTable.open(directory)) {
             // Then
-            assertTrue(table.wasCurrent());
+            assertTrue(table.wasIntact());
             assertEquals(9998, table.size());
             for (int n = 0; n < 10_000; n++) {
                 assertEquals(n < 2 ? Optional.empty() : Optional.of(summary(n, 1)), table.get(id(n)));
@@ -124,103 +118,21 @@ class ChroniclePartitionTableTest {
     }
 
     @Test
-    void findsEveryEntryInACopyButDoesNotTrustIt(@TempDir Path killed) throws IOException {
+    void findsEveryEntryAfterAKill(@TempDir Path killed) throws IOException {
         // Given
         try (var table = ChroniclePartitionTable.open(directory)) {
             for (int n = 0; n < 200; n++) {
                 table.put(id(n % 100), summary(n % 100, n / 100));
             }
-            table.confirm();
-            for (var file : files()) {
-                Files.copy(file, killed.resolve(file.getFileName()));
-            }
+            Files.copy(files().getFirst(), killed.resolve(files().getFirst().getFileName()));
         }
         // When
         try (var table = ChroniclePartitionTable.open(killed)) {
             // Then
-            assertFalse(table.wasCurrent());
+            assertFalse(table.wasIntact());
             for (int n = 0; n < 100; n++) {
                 assertEquals(Optional.of(summary(n, 1)), table.get(id(n)));
             }
-        }
-    }
-
-    @Test
-    void hasNoOutdatedEntryAfterAKill() throws IOException {
-        // Given
-        crashAfter(table -> {
-            table.confirm();
-            for (int n = 0; n < 3000; n++) {
-                table.put(id(n), summary(n, 2));
-            }
-            table.put(id(2), summary(2, 1));
-            table.remove(id(0));
-            table.retain(id -> id.partition() != 1);
-        });
-
-        // When
-        try (var table = ChroniclePartitionTable.open(directory, BOOT)) {
-            // Then
-            assertTrue(table.wasCurrent());
-            assertEquals(2998, table.size());
-            assertEquals(Optional.of(summary(2, 1)), table.get(id(2)));
-        }
-    }
-
-    @Test
-    void isNotCurrentAfterTheMachineHasCrashed() throws IOException {
-        for (var boot : List.of(Optional.of("another"), Optional.<String>empty())) {
-            crashAfter(table -> {
-                table.put(id(0), summary(0, 1));
-                table.confirm();
-            });
-            try (var table = ChroniclePartitionTable.open(directory, boot)) {
-                assertFalse(table.wasCurrent());
-            }
-        }
-    }
-
-    @Test
-    void isCurrentAfterAKillOnlyBeforeAReplay(@TempDir Path other) throws IOException {
-        // Given two tables that are not closed
-        ChroniclePartitionTable.open(directory).confirm();
-        ChroniclePartitionTable.openBeforeReplay(other).confirm();
-        // When
-        try (var standalone = ChroniclePartitionTable.open(directory);
-                var replayed = ChroniclePartitionTable.openBeforeReplay(other)) {
-            // Then
-            assertFalse(standalone.wasCurrent());
-            assertTrue(replayed.wasCurrent());
-        }
-    }
-
-    @Test
-    void isNotCurrentAfterAStartThatDidNotConfirmIt() throws IOException {
-        // Given
-        crashAfter(ChroniclePartitionTable::confirm);
-        crashAfter(table -> table.put(id(0), summary(0, 1)));
-
-        // When it is opened after that kill, and then after a clean close
-        for (int start = 0; start < 2; start++) {
-            try (var table = ChroniclePartitionTable.open(directory, BOOT)) {
-                // Then
-                assertFalse(table.wasCurrent());
-            }
-        }
-    }
-
-    /** Leaves the files as they are after some changes, before the table is closed. */
-    private void crashAfter(ThrowingConsumer<ChroniclePartitionTable> changes) throws IOException {
-        var contents = new HashMap<Path, byte[]>();
-        try (var table = ChroniclePartitionTable.open(directory, BOOT)) {
-            assertDoesNotThrow(() -> changes.accept(table));
-            for (var file : files()) {
-                contents.put(file, Files.readAllBytes(file));
-            }
-        }
-        DurableFiles.deleteAll(directory, "*");
-        for (var file : contents.entrySet()) {
-            Files.write(file.getKey(), file.getValue());
         }
     }
 

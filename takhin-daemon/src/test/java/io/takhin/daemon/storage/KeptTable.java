@@ -13,10 +13,7 @@ final class KeptTable implements PartitionTable {
 
     private final Map<PartitionId, LogSummary> entries = new ConcurrentHashMap<>();
 
-    private boolean confirmed;
-
-    /** False after a power loss. */
-    boolean current = true;
+    boolean intact = true;
 
     @Override
     public Optional<LogSummary> get(PartitionId partition) {
@@ -34,13 +31,8 @@ final class KeptTable implements PartitionTable {
     }
 
     @Override
-    public boolean wasCurrent() {
-        return current && confirmed;
-    }
-
-    @Override
-    public void confirm() {
-        confirmed = true;
+    public boolean wasIntact() {
+        return intact;
     }
 
     @Override

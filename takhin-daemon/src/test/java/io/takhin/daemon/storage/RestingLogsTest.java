@@ -219,7 +219,7 @@ class RestingLogsTest {
 
         // When
         store.table.put(topic.partition(0), outdated);
-        store.table.current = false;
+        store.table.intact = false;
         store.reopen();
 
         // Then
@@ -505,24 +505,6 @@ class RestingLogsTest {
         }
         // Then
         assertEquals(Set.of(topic.partition(0)), store.store().damages().keySet());
-    }
-
-    @Test
-    void recoversOnlyTheWrittenOnesOfManyLogsAfterAKill() throws IOException {
-        // Given a resting log whose files would not match its summary, if they were compared
-        var topic = store.create("orders", 6000, Map.of());
-        append(log(topic, 0), "a");
-        append(log(topic, 1), "a");
-        idle();
-        append(log(topic, 1), "b");
-        store.crash();
-        Files.setLastModifiedTime(store.directory(topic), FileTime.fromMillis(1));
-        // When
-        store.reopen();
-        // Then
-        assertEquals(Set.of(topic.partition(1)), store.store().logs.keySet());
-        assertEquals(1, log(topic, 0).endOffset());
-        assertEquals(2, log(topic, 1).endOffset());
     }
 
     @Test

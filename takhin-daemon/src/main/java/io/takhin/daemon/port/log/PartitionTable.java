@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The summaries of a node's closed logs. The table is derived state. After a power loss, any entry may be missing or
+ * The summaries of a node's closed logs. The table is derived state. After a crash, any entry may be missing or
  * outdated, so its user compares it with the log's files; but an entry is always one that was put. Thread-safe.
  */
 public interface PartitionTable extends AutoCloseable {
@@ -24,14 +24,8 @@ public interface PartitionTable extends AutoCloseable {
 
     void remove(PartitionId partition);
 
-    /**
-     * Whether no entry was outdated when the table was opened: the last run had called {@link #confirm}, and none of
-     * its changes were lost. Entries may be missing nevertheless.
-     */
-    boolean wasCurrent();
-
-    /** Notes that no entry is outdated. From now on the caller must remove an entry before it changes its log. */
-    void confirm();
+    /** Whether the table was opened exactly as it had been closed, so that no entry of the last run is outdated. */
+    boolean wasIntact();
 
     /** The number of entries. */
     long size();
@@ -63,13 +57,8 @@ public interface PartitionTable extends AutoCloseable {
             }
 
             @Override
-            public boolean wasCurrent() {
+            public boolean wasIntact() {
                 return true;
-            }
-
-            @Override
-            public void confirm() {
-                // No later run has the entries.
             }
 
             @Override
