@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -87,6 +88,8 @@ class HostileEntriesIT {
                 return replicas.inSync().isEmpty() && replicas.offline().equals(List.of(1, 2, 3));
             });
             assertFalse(cluster.node(1).regularTopics().test(compacted), "health must look at each partition");
+            var verified = cluster.node(1).admin().verify(RaftCluster.AWAIT_TIMEOUT);
+            assertTrue(!verified.identical() && verified.toString().contains("is offline"), verified::toString);
             assertEquals(6, cluster.faults().skipped().size(), "two skipped entries on each node");
             cluster.stop(3);
             cluster.startNode(3);

@@ -9,6 +9,7 @@ import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,14 +76,22 @@ public final class ReplicaHashes {
         // Another data group writes the log of a released partition, so this group's index says nothing about its end.
         image.partitions()
                 .filter(partition -> !image.partition(partition).released())
-                .forEach(partition -> groups.replicas().online(partition).ifPresent(log -> {
-                    long start = log.startOffset();
-                    extents.add(new ReplicaQuery.Extent(
-                            partition.topicId(), partition.partition(), start, log.endOffset()));
-                }));
+                .forEach(partition ->
+                        extent(partition, image.partition(partition)).ifPresent(extents::add));
         // Read after the end offsets, so that a replica that has applied this index has all of the records.
         long index = group.states().lastApplied();
         return new Applied(index, extents);
+    }
+
+    /** An offline replica has a range too, so that the comparison reports it. */
+    private Optional<ReplicaQuery.Extent> extent(PartitionId id, PartitionState state) {
+        var replicas = groups.replicas();
+        return replicas.online(id)
+                .map(log -> new ReplicaQuery.Extent(id.topicId(), id.partition(), log.startOffset(), log.endOffset()))
+                .or(() -> replicas.offline()
+                        .problem(id)
+                        .map(_ -> new ReplicaQuery.Extent(
+                                id.topicId(), id.partition(), state.startOffset(), state.endOffset())));
     }
 
     /**
