@@ -215,14 +215,6 @@ class EndlessStateIT {
             assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newFetchSession, 40));
             // Again, because logs close when they are idle.
             assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newLogs, 4000 / PARTITIONS));
-            for (int n = 0; n < 80; n++) {
-                holdRequest(cluster, n, held);
-            }
-            ServeCluster.await(
-                    () -> "requests fill their pool: " + pools(admin),
-                    () -> pools(admin).stream()
-                            .anyMatch(pool -> pool.name().equals(MemoryShare.KAFKA_REQUESTS.poolName())
-                                    && pool.usedBytes() > pool.maxBytes() * 0.7));
 
             // Then
             var metrics = pools(admin);
@@ -241,6 +233,18 @@ class EndlessStateIT {
                     + metrics;
             System.out.println(figures);
             assertTrue(live + unfilled < heap, figures);
+
+            // When. Not before the measurement, because the node keeps closing these connections.
+            for (int n = 0; n < 80; n++) {
+                holdRequest(cluster, n, held);
+            }
+            ServeCluster.await(
+                    () -> "requests fill their pool: " + pools(admin),
+                    () -> pools(admin).stream()
+                            .anyMatch(pool -> pool.name().equals(MemoryShare.KAFKA_REQUESTS.poolName())
+                                    && pool.usedBytes() > pool.maxBytes() * 0.7));
+
+            // Then
             close(held);
             useAll(cluster, 2);
         } finally {
