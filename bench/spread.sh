@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Three nodes of takhin on this machine: throughput of Kafka's producer with few and with many partitions, alternately.
-#   spread.sh [-r RUNS] [-m MIB] [PARTITIONS...]     default: 3 runs of 150 MiB with 6, 1000 and 10000 partitions
+#   spread.sh [-r RUNS] [-m MIB] [PARTITIONS...]     default: 3 runs of 150 MiB with 1000 and 10000 partitions, each beside 6
 # Records of 1 KiB, acks=all, batches of 64 KiB. Prints MB/s and the median of the ratios to 6 partitions.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
