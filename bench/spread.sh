@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Three nodes of takhin on this machine: throughput of Kafka's producer with few and with many partitions, alternately.
 #   spread.sh [-r RUNS] [-m MIB] [PARTITIONS...]     default: 3 runs of 150 MiB with 1000 and 10000 partitions, each beside 6
-# Records of 1 KiB, acks=all, batches of 64 KiB. Prints MB/s and the median of the ratios to 6 partitions.
+# Records of 1 KiB, acks=all, batches of 64 KiB. Prints MB/s and the median of the ratios to 6 partitions. Each partition gets a record first, which creates its files.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -23,12 +23,15 @@ kafka_jars
 start_takhin 27000
 "$takhin" wait ready --timeout 180s >/dev/null || { tail -n 5 "$bench_dir"/log? >&2; die "takhin did not become ready"; }
 
-# create PARTITIONS: creates topics of up to 1000 partitions, so that each is created in time
+# create PARTITIONS
 create() {
   local start
   start=$(now_ms)
   "$takhin" topic create "p-$1" --partitions "$1" --timeout 900s >/dev/null
   printf 'created %d partitions in %d ms\n' "$1" $(($(now_ms) - start)) >&2
+  (kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic "p-$1" --num-records "$1" --record-size 1 --throughput -1 \
+    --bootstrap-server "$takhin_bootstrap" --command-property batch.size=100 request.timeout.ms=300000 delivery.timeout.ms=900000 \
+    partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner) >>"$bench_dir/load.log" 2>&1
 }
 produce() {
   kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic "p-$1" --num-records $((mib * 1024)) --record-size 1024 --throughput -1 \
