@@ -75,8 +75,8 @@ record ReplicaRepair(
     }
 
     /**
-     * Replaces damaged batches by those of another member. Nothing is removed before a member has shown that it can
-     * replace it.
+     * Replaces damaged batches by those of another member. The log is deleted only after all of its records have been
+     * read from that member.
      */
     private void repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
         var problem = replicas.offline()
