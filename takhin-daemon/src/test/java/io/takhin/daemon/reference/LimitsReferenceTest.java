@@ -63,7 +63,7 @@ class LimitsReferenceTest {
         ## Memory
 
         Data of clients and other nodes on the heap is accounted for in pools. The size of a pool is the setting above or this share of the heap, whichever is less. The shares add up to 90 %.
-        The rest is not enough for a heap of 384 MiB whose pools are all full at the same time; about 45 MiB are missing. Kafka's coordinators keep a buffer of 0.5 to 1 MiB for each of their partitions that a node leads.
+        The rest is for the node itself. With a heap of 1.2 GiB or more, that includes a buffer of 512 KiB for each partition of a coordinator that the node leads.
         Outside this budget are TLS connections and mirrors, with the limits above, and one oversized item in each pool. Give a node more heap if it has those while its pools are nearly full.
         `/metrics` shows the usage of the pools, except for `peer-messages`, `fetch-sessions`, `compaction` and `partitions`.
 

@@ -195,7 +195,9 @@ class EndlessStateIT {
     @Timeout(900)
     void hasRoomForAllPoolsAtOnce() throws Exception {
         var program = new ArrayList<>(List.of("env", "TAKHIN_KAFKA_RECEIVE_TIMEOUT=15m"));
-        program.addAll(JavaCommand.ofNode(ServeMain.class, "-Xmx384m", "-Xmn64m", "-XX:+ExitOnOutOfMemoryError"));
+        // By default a full collection leaves some garbage in place while it can, which would count as live.
+        program.addAll(JavaCommand.ofNode(
+                ServeMain.class, "-Xmx384m", "-Xmn64m", "-XX:MarkSweepDeadRatio=0", "-XX:+ExitOnOutOfMemoryError"));
         var held = new ConcurrentLinkedQueue<Socket>();
         try (var cluster = ServeCluster.start(directory, 1, program);
                 var admin = cluster.admin(1)) {

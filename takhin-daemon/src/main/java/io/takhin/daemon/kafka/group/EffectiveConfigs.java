@@ -2,12 +2,14 @@ package io.takhin.daemon.kafka.group;
 
 import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
 import io.takhin.daemon.port.ClusterState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
@@ -47,8 +49,15 @@ public final class EffectiveConfigs extends GroupConfigManager {
     /** Follows the metadata of a node with these settings. */
     public static EffectiveConfigs of(ClusterState backend, ConsumerGroupsConfig settings) {
         var all = CoordinatorConfigs.of(settings);
-        return new EffectiveConfigs(
-                backend, all, GroupCoordinatorConfig.fromProps(all), ShareGroupConfig.fromProps(all));
+        var coordinator =
+                new GroupCoordinatorConfig(new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, all, false)) {
+                    /** The config does not accept less than 512 KiB. */
+                    @Override
+                    public int cachedBufferMaxBytes() {
+                        return BatchBufferSize.keptMax();
+                    }
+                };
+        return new EffectiveConfigs(backend, all, coordinator, ShareGroupConfig.fromProps(all));
     }
 
     GroupCoordinatorConfig coordinator() {

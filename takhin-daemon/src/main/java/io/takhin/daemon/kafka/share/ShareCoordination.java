@@ -3,6 +3,7 @@ package io.takhin.daemon.kafka.share;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.SimpleHandler;
+import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.ImageFeed;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
@@ -236,7 +237,13 @@ public final class ShareCoordination implements AutoCloseable {
                     ShareCoordinatorConfig.WRITE_TIMEOUT_MS_CONFIG,
                     Math.toIntExact(WRITE_TIMEOUT.toMillis()));
             var config =
-                    new ShareCoordinatorConfig(new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, configs, false));
+                    new ShareCoordinatorConfig(new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, configs, false)) {
+                        /** The config does not accept less than 512 KiB. */
+                        @Override
+                        public int shareCoordinatorCachedBufferMaxBytes() {
+                            return BatchBufferSize.keptMax();
+                        }
+                    };
             return new ShareCoordinatorService.Builder(backend.cluster().nodeId(), config)
                     .withWriter(logs)
                     .withLoader(new StateLoader<>(

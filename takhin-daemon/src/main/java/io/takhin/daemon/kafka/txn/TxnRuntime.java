@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.txn;
 
+import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
 import io.takhin.daemon.kafka.coordinator.PartitionLoads;
@@ -37,7 +38,6 @@ import org.apache.kafka.server.util.timer.SystemTimerReaper;
  */
 final class TxnRuntime implements LeadershipWatcher.Shards {
 
-    private static final int CACHED_BUFFER_BYTES_MAX = 1 << 20;
     private static final String THREADS = "takhin-txn-";
 
     final CoordinatorTopic topic;
@@ -129,7 +129,7 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
                         .daemon()
                         .name(THREADS + "background")
                         .factory()))
-                .withCachedBufferMaxBytesSupplier(() -> CACHED_BUFFER_BYTES_MAX)
+                .withCachedBufferMaxBytesSupplier(BatchBufferSize::keptMax)
                 .build();
     }
 }
