@@ -76,6 +76,9 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
     /** Directories that have got a new log since the last {@link #flush}. */
     final UnsyncedDirectories unsynced;
 
+    /** The logs that have failed and have not been recovered since. While there is one, no shutdown is clean. */
+    final Set<PartitionId> unrecovered = ConcurrentHashMap.newKeySet();
+
     volatile boolean opened;
 
     private final LogScheduler scheduler = new LogScheduler("log", 2);
@@ -176,6 +179,7 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
                 }
             } catch (IOException e) {
                 resting.remove(partition);
+                unrecovered.add(partition);
                 failureHandler.handle(partition, e);
             }
             progress.opened(openedCount.incrementAndGet(), pending.size());
@@ -202,6 +206,7 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
 
     void open(TopicState topic, PartitionId partition, LastShutdown lastRun) throws IOException {
         resting.add(openLog(topic, partition, lastRun));
+        unrecovered.remove(partition);
     }
 
     KafkaReplicaLog openLog(TopicState topic, PartitionId partition, LastShutdown lastRun) throws IOException {
@@ -280,6 +285,7 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
     void delete(TopicState topic, Collection<PartitionId> partitions, List<Path> directories) throws IOException {
         var gone =
                 partitions.stream().flatMap(id -> resting.remove(id).stream()).toList();
+        partitions.forEach(unrecovered::remove);
         long delayMs = rules.logConfig(topic.configs()).fileDeleteDelayMs;
         for (var directory : directories) {
             if (Files.exists(directory)) {
@@ -343,6 +349,8 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
             maintenance.checkpoint();
         }
         unsynced.sync();
-        files.markClean();
+        if (unrecovered.isEmpty()) {
+            files.markClean();
+        }
     }
 }

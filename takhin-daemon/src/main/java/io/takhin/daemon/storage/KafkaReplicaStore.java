@@ -255,6 +255,7 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
 
     /** Closes the files of a failed log. Returns its recovery point, or the one on disk if it is not open. */
     private long close(PartitionId partition) {
+        unrecovered.add(partition);
         var failed = resting.remove(partition);
         failed.ifPresent(log -> log.unified().closeQuietly());
         return failed.map(log -> log.unified().recoveryPoint())

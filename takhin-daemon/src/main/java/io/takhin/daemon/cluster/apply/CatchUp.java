@@ -76,7 +76,10 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         }
     }
 
-    /** Reads all records that {@link #run} would copy into an empty log, so that the source verifies them. */
+    /**
+     * Reads all records that {@link #run} would copy into an empty log, so that the source verifies them. It may not
+     * know of its own damage yet, and the local log may have the only valid copy.
+     */
     void requireReadable(PartitionState snapshotState) throws IOException {
         for (long offset = firstOffset(snapshotState); offset < snapshotState.endOffset(); ) {
             var chunk = records(offset);

@@ -243,12 +243,12 @@ public final class DataGroup implements ClusterMachine {
     @Override
     public Captured capture() {
         var taken = image;
+        long failures = replicas.offline().failures();
         var deletable = replicas.deletable(taken.group());
         // Includes those that a newer group has taken over: a restart may restore their logs from this snapshot.
         var incomplete = (replicas.noneOffline() ? Stream.<PartitionId>empty() : taken.partitions())
                 .filter(id -> replicas.isOffline(id) && !taken.partition(id).released())
                 .collect(Collectors.toSet());
-        long failures = replicas.offline().failures();
         long adopted = incomplete.isEmpty() ? adoptions.get() : 0;
         return new Captured() {
             @Override

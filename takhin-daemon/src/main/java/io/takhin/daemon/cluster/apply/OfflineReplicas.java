@@ -42,13 +42,16 @@ public final class OfflineReplicas {
 
     /** Takes a partition offline. */
     void fail(PartitionId partition, Exception cause) {
-        failures.incrementAndGet();
         // Users must not remove records that other nodes have.
         boolean repairs = cause instanceof DamagedLogException && isReplicated();
         var failed = repairs
                 ? new OfflineReplica(partition, OfflineCause.DAMAGED, ((DamagedLogException) cause).problem())
                 : OfflineReplica.of(partition, cause);
-        if (!failed.equals(offline.put(partition, failed))) {
+        var before = offline.put(partition, failed);
+        if (before == null) {
+            failures.incrementAndGet();
+        }
+        if (!failed.equals(before)) {
             LOG.atError()
                     .addKeyValue("partition", partition)
                     .addKeyValue("reason", failed.reason())
@@ -101,7 +104,7 @@ public final class OfflineReplicas {
         offline.keySet().removeIf(isHere.negate());
     }
 
-    /** The number of log failures since the start. */
+    /** How often a log has gone offline since the start. Failed attempts to recover one do not count. */
     long failures() {
         return failures.get();
     }

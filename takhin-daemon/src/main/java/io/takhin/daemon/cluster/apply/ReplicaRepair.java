@@ -11,6 +11,7 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -41,15 +42,14 @@ record ReplicaRepair(
             return salvage(topic, partition, state);
         }
         try {
-            if (damaged) {
-                repair(topic, partition, state);
-            }
+            var repaired = damaged ? Optional.of(repair(topic, partition, state)) : Optional.<String>empty();
             var log = replicas.reopen(topic, partition);
             if (log.endOffset() < state.endOffset()) {
                 copy(topic, log, state);
             } else {
                 LogEffects.restore(log, state);
             }
+            repaired.ifPresent(how -> faults.replicaRepaired(name(topic, partition), how));
             return log;
         } catch (IOException e) {
             if (replicas.isLossAccepted(partition)) {
@@ -76,9 +76,9 @@ record ReplicaRepair(
 
     /**
      * Replaces damaged batches by those of another member. The log is deleted only after all of its records have been
-     * read from that member.
+     * read from that member. Returns what the operator is told once the log is complete.
      */
-    private void repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
+    private String repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
         var problem = replicas.offline()
                 .problem(partition)
                 .orElse("its log is damaged")
@@ -92,17 +92,13 @@ record ReplicaRepair(
                 markIncomplete(partition);
                 var replaced = replicas.store().repair(topic, partition, state, source::records);
                 if (replaced.isEmpty()) {
-                    // The member may not know of its own damage yet, and this log may have the only valid copy.
                     source.requireReadable(state);
                     replicas.store().empty(topic, partition);
                     emptied.add(partition);
                 }
-                faults.replicaRepaired(
-                        name(topic, partition),
-                        replaced.isEmpty()
-                                ? "copied from another node: all records"
-                                : "record batches copied from another node: " + replaced.getAsInt());
-                return;
+                return replaced.isEmpty()
+                        ? "copied from another node: all records"
+                        : "record batches copied from another node: " + replaced.getAsInt();
             } catch (IOException e) {
                 failure.addSuppressed(e);
             }
@@ -124,6 +120,9 @@ record ReplicaRepair(
                     source.requirePresent();
                 }
                 if (log.mayHaveGaps() && !emptied.contains(log.id())) {
+                    if (log.sizeBytes() > 0) {
+                        source.requireReadable(state);
+                    }
                     markIncomplete(log.id());
                     source.empty(log, state);
                     emptied.add(log.id());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.json.RecordJson;
@@ -179,6 +180,75 @@ class ReplicaRecoveryTest {
         return node;
     }
 
+    /** A node at the newest feature level. */
+    private Node node(String name, TopicState topic) throws IOException {
+        var node = new Node(name);
+        node.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
+        node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(topic, 7)));
+        return node;
+    }
+
+    @Test
+    void aSnapshotFailsIfALogGoesOfflineMeanwhileButNotIfOneStaysOffline() throws IOException {
+        // Given
+        var node = node("a");
+        var before = node.group.capture();
+        node.logs.fail(BROKEN);
+        node.append(BROKEN, Records.batch("one"));
+        var after = node.group.capture();
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertThrows(IOException.class, before::flush);
+        assertDoesNotThrow(after::flush);
+    }
+
+    @Test
+    void aShutdownIsNotCleanWhileALogHasNotBeenRecovered() throws IOException {
+        // Given
+        var node = damaged(TOPIC).getFirst();
+
+        // When
+        node.store.close();
+        nodes.remove(node);
+
+        // Then
+        assertFalse(Files.exists(directory.resolve("a/.clean")));
+    }
+
+    @Test
+    void aLaggingCompactedLogIsKeptIfThePeerCannotBeRead() throws IOException {
+        // Given
+        var node = node("a", COMPACTED);
+        var peer = node("b", COMPACTED);
+        for (var each : List.of(node, peer)) {
+            each.append(BROKEN, Records.batch("one"));
+            each.append(BROKEN, Records.batch("two"));
+            each.writeSnapshot();
+        }
+        node.replicas.log(BROKEN).revertTo(1);
+        node.replicas.offline().fail(BROKEN, new IOException("it lags"));
+        var before = Files.readAllBytes(segment("a"));
+
+        // When
+        node.peers = List.of(withDamagedRecords(peer));
+        node.group.recover(node);
+
+        // Then
+        assertArrayEquals(before, Files.readAllBytes(segment("a")));
+    }
+
+    private static RaftGroupMachine.Source withDamagedRecords(Node peer) {
+        return query -> {
+            if (ReplicaQuery.read(ByteBuffer.wrap(query), RecordJson.Unknown.REFUSE) instanceof ReplicaQuery.Records) {
+                throw new IOException("a batch is damaged");
+            }
+            return peer.group.answer(ByteBuffer.wrap(query));
+        };
+    }
+
     @Test
     void aLogThatFailsGoesOfflineAlone() throws IOException {
         // Given
@@ -268,11 +338,9 @@ class ReplicaRecoveryTest {
 
     /** A node with 21 records, of which some are overwritten on the disk after it has stopped, and its only peer. */
     private List<Node> damaged(TopicState topic) throws IOException {
-        var node = new Node("a");
-        var peer = new Node("b");
+        var node = node("a", topic);
+        var peer = node("b", topic);
         for (var each : List.of(node, peer)) {
-            each.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
-            each.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(topic, 7)));
             for (int n = 0; n < 20; n++) {
                 each.append(BROKEN, Records.batchAt(5, "record " + n));
             }
@@ -347,12 +415,7 @@ class ReplicaRecoveryTest {
         var before = Files.readAllBytes(segment("a"));
 
         // When
-        node.peers = List.of(query -> {
-            if (ReplicaQuery.read(ByteBuffer.wrap(query), RecordJson.Unknown.REFUSE) instanceof ReplicaQuery.Records) {
-                throw new IOException("a batch is damaged");
-            }
-            return both.getLast().group.answer(ByteBuffer.wrap(query));
-        });
+        node.peers = List.of(withDamagedRecords(both.getLast()));
         node.group.recover(node);
 
         // Then
@@ -363,11 +426,9 @@ class ReplicaRecoveryTest {
     @Test
     void anEmptiedSegmentOfACompactedLogIsNoticedAndSalvaged() throws IOException {
         // Given two segments, of which the first is emptied on a stopped node
-        var node = new Node("a");
-        var peer = new Node("b");
+        var node = node("a", COMPACTED);
+        var peer = node("b", COMPACTED);
         for (var each : List.of(node, peer)) {
-            each.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
-            each.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 7)));
             each.append(BROKEN, Records.batchAt(5, "one"));
             OpenLog.of(each.store.replica(BROKEN).orElseThrow()).unified().roll();
             each.append(BROKEN, Records.batchAt(5, "two"));
@@ -654,11 +715,9 @@ class ReplicaRecoveryTest {
     @Test
     void aNodeThatWasAwayForLongCopiesAllRecordsOfACompactedPartition() throws IOException {
         // Given a record that the peer has deleted and compacted away, together with its tombstone
-        var node = new Node("a");
-        var peer = new Node("b");
+        var node = node("a", COMPACTED);
+        var peer = node("b", COMPACTED);
         for (var each : List.of(node, peer)) {
-            each.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
-            each.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 7)));
             each.append(BROKEN, Records.batch("old"));
         }
         peer.append(BROKEN, Records.batch("tombstone"));
@@ -693,11 +752,9 @@ class ReplicaRecoveryTest {
     @Test
     void aStartDuringTheCopyOfACompactedPartitionDoesNotTakeItForComplete() throws IOException {
         // Given a damaged log, and a peer that fails during the copy
-        var node = new Node("a");
-        var peer = new Node("b");
+        var node = node("a", COMPACTED);
+        var peer = node("b", COMPACTED);
         for (var each : List.of(node, peer)) {
-            each.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
-            each.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 7)));
             each.append(BROKEN, Records.batch("one"));
             each.append(BROKEN, Records.batch("two"));
             each.writeSnapshot();
@@ -706,7 +763,7 @@ class ReplicaRecoveryTest {
         node.replicas.offline().fail(BROKEN, new IOException("damaged"));
         var answers = new AtomicInteger();
         node.peers = List.of(query -> {
-            if (answers.getAndIncrement() > 1) {
+            if (answers.getAndIncrement() > 3) {
                 throw new IOException("connection reset");
             }
             return peer.group.answer(ByteBuffer.wrap(query));
