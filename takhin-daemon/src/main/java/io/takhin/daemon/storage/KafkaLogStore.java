@@ -176,6 +176,7 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
                     resting.makeRoom();
                     open(topic, partition, lastRun(topic, partition, endOffsets));
                     recovered.add(opener.directory(topic));
+                    publish(resting.find(partition).orElseThrow(), endOffsets);
                 }
             } catch (IOException e) {
                 resting.remove(partition);
@@ -190,6 +191,15 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
         maintenance.expireProducers();
         maintenance.start(scheduler, cleanerThread, options);
         opened = true;
+    }
+
+    /**
+     * A log that ends with its snapshot is committed. It may be closed to make room, and need not open again for this.
+     */
+    private static void publish(LazyLog log, Map<PartitionId, Long> endOffsets) throws IOException {
+        if (log.endOffset() == endOffsets.getOrDefault(log.id(), -1L)) {
+            log.advanceHighWatermark(log.endOffset());
+        }
     }
 
     /** Logs with invalid configs are opened at once, so that a failure is reported before the first record. */

@@ -103,6 +103,7 @@ class StartAtSnapshotTest {
                 // Then
                 var log = log(store);
                 assertEquals(end, log.endOffset());
+                assertEquals(end, log.highWatermark());
                 log.revertTo(end);
                 assertEquals(states.get(end), describe(log), "at " + end);
                 for (var batch : batches) {

@@ -8,6 +8,7 @@ import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.storage.verify.AbortIndexes;
 import io.takhin.daemon.storage.verify.PartitionDirectory;
+import io.takhin.daemon.storage.verify.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.apache.kafka.storage.internals.log.LogFileUtils;
 
 /** Makes the {@link LogSummary} of a log, and answers from it exactly what the open log would answer. */
 public final class Summaries {
@@ -47,9 +47,7 @@ public final class Summaries {
     /** A summary with the present sizes and modification times of its files. */
     public static LogSummary stamped(LogSummary summary, Path directory) throws IOException {
         long base = summary.active().baseOffset();
-        var active = Files.readAttributes(
-                directory.resolve(LogFileUtils.filenamePrefixFromOffset(base) + LogFileUtils.LOG_FILE_SUFFIX),
-                BasicFileAttributes.class);
+        var active = Files.readAttributes(new SegmentFiles(directory, base).log(), BasicFileAttributes.class);
         return summary.with(
                 new LogSummary.Active(
                         base, active.size(), active.lastModifiedTime().to(TimeUnit.NANOSECONDS)),

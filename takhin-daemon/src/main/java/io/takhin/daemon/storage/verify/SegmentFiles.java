@@ -15,6 +15,8 @@ import org.apache.kafka.storage.internals.log.LogFileUtils;
  */
 public record SegmentFiles(Path directory, long baseOffset) {
 
+    private static final int NAME_DIGITS = 20;
+
     public Path log() {
         return file(LogFileUtils.LOG_FILE_SUFFIX);
     }
@@ -32,8 +34,10 @@ public record SegmentFiles(Path directory, long baseOffset) {
         return file(LogFileUtils.TXN_INDEX_FILE_SUFFIX);
     }
 
+    /** Kafka's own method creates a NumberFormat each time, which shows in a start with many partitions. */
     private Path file(String suffix) {
-        return directory.resolve(LogFileUtils.filenamePrefixFromOffset(baseOffset) + suffix);
+        var digits = Long.toString(baseOffset);
+        return directory.resolve("0".repeat(NAME_DIGITS - digits.length()) + digits + suffix);
     }
 
     public long logBytes() throws IOException {
