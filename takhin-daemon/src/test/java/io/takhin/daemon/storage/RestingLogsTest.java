@@ -47,6 +47,7 @@ import org.apache.kafka.storage.internals.log.LogLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,12 +141,16 @@ class RestingLogsTest {
     }
 
     @Test
+    @Timeout(30)
     void logsNoErrorWhenALogOpensWhoseRecordsAreAllTrimmed() throws IOException {
         // Given
         var topic = store.create("orders", 1, Map.of());
         append(log(topic, 0), "a");
         store.trim(topic, 1);
-        idle();
+        // After a trim, Kafka writes the leader epochs in the background, and the log stays open until they are synced.
+        while (!store.store().logs.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            idle();
+        }
         assertEquals(0, store.store().logs.size());
 
         // When
