@@ -53,6 +53,10 @@ public final class BackendStart {
         var identity = NodeIdentity.claim(options);
         var hosted = HostedDataGroups.in(options.directory(), options.dataGroups());
         var ids = new RaftGroupIds(options.clusterId(), hosted.open(), identity.recoveries());
+        // Ratis would open their logs.
+        for (int number : hosted.remnants()) {
+            environment.store(ids).delete(number);
+        }
         var incarnations = new KnownIncarnations(options.directory(), identity.initialVoters(), options.dataGroups());
         var registry = new PeerRegistry(identity, options, incarnations, ports.clock());
         try (var peers = new Peers(environment.connect(registry), environment.time())) {

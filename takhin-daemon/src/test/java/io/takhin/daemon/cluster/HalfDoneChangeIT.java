@@ -2,9 +2,12 @@ package io.takhin.daemon.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
@@ -12,7 +15,9 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.port.Records;
 import io.takhin.raft.RaftMember;
+import io.takhin.raft.file.RaftGroupSeed;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,5 +91,29 @@ class HalfDoneChangeIT {
                 .filter(group -> group.role().equals("leader"))
                 .map(group -> group.followers().size())
                 .toList();
+    }
+
+    @Test
+    void aNodeStartsAfterItWasKilledWhileItCreatedOneReplicaAndDeletedAnother() throws IOException {
+        try (var one = RaftCluster.start(directory.resolve("one"), 1, 1)) {
+            // Given
+            one.stop(1);
+            var hosted = HostedDataGroups.in(one.directory(1), 1);
+            hosted.opened(5);
+            hosted.left(5);
+            hosted.opening(6);
+            var ids = new RaftGroupIds(RaftFixture.CLUSTER_ID, 1);
+            var raft = one.directory(1).resolve("raft");
+            Files.createDirectories(raft.resolve(ids.data(5).toString()).resolve("current"));
+            RaftGroupSeed.create(raft, raft.resolve("first"), ids.data(6), List.of());
+
+            // When
+            one.startNode(1);
+
+            // Then
+            one.awaitReady();
+            assertFalse(Files.exists(raft.resolve(ids.data(5).toString())));
+            assertTrue(hosted.isFirst(6), "it can still be an initial voter");
+        }
     }
 }

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data groups that have a replica on this node, stored in {@code groups.json}. Without the file these are all that
@@ -27,8 +29,13 @@ public final class HostedDataGroups {
      * @param version version of the format
      * @param open the numbers of the data groups with a replica here
      * @param left those that had one earlier: their new replicas must not vote before they have caught up
+     * @param opening the group whose log is being created, if any
      */
-    record Content(int version, List<Integer> open, List<Integer> left) {
+    record Content(
+            int version,
+            List<Integer> open,
+            List<Integer> left,
+            @Nullable Integer opening) {
         Content {
             open = List.copyOf(open);
             left = List.copyOf(left);
@@ -48,7 +55,7 @@ public final class HostedDataGroups {
                 Files.exists(file)
                         ? NodeFiles.read(file, Content.class)
                         : new Content(
-                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of()));
+                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of(), null));
     }
 
     /** Whether a node has other data groups than those that its cluster began with. */
@@ -58,7 +65,7 @@ public final class HostedDataGroups {
 
     /** Marks a new directory as one without data groups; the node gets its replicas from the cluster. */
     public static void none(Path directory) throws IOException {
-        new HostedDataGroups(directory, new Content(VERSION, List.of(), List.of())).write();
+        new HostedDataGroups(directory, new Content(VERSION, List.of(), List.of(), null)).write();
     }
 
     /** The numbers of the data groups. */
@@ -71,10 +78,26 @@ public final class HostedDataGroups {
         return !content.open.contains(group) && !content.left.contains(group);
     }
 
+    /**
+     * The groups without a replica that may have files here: the node may have stopped while it created or deleted
+     * them.
+     */
+    public synchronized List<Integer> remnants() {
+        return Stream.concat(content.left.stream(), Stream.ofNullable(content.opening))
+                .filter(group -> !content.open.contains(group))
+                .toList();
+    }
+
+    /** Records that the files of a replica are about to be created; survives a power loss on return. */
+    public synchronized void opening(int group) throws IOException {
+        content = new Content(VERSION, content.open, content.left, group);
+        write();
+    }
+
     /** Records that the node has a replica, before it can acknowledge anything; survives a power loss on return. */
     public synchronized void opened(int group) throws IOException {
         if (!content.open.contains(group)) {
-            content = new Content(VERSION, with(content.open, group), content.left);
+            content = new Content(VERSION, with(content.open, group), content.left, null);
             write();
         }
     }
@@ -82,7 +105,10 @@ public final class HostedDataGroups {
     /** Records that the node has no replica any more; survives a power loss on return. */
     public synchronized void left(int group) throws IOException {
         content = new Content(
-                VERSION, content.open.stream().filter(open -> open != group).toList(), with(content.left, group));
+                VERSION,
+                content.open.stream().filter(open -> open != group).toList(),
+                with(content.left, group),
+                content.opening);
         write();
     }
 

@@ -168,6 +168,7 @@ public final class ReplicaHosting {
                 .filter(known -> hosted.isFirst(number)
                         && known.voters().stream().anyMatch(voter -> voter.id() == node.nodeId()))
                 .orElse(NO_VOTERS);
+        hosted.opening(number);
         directories.create(number, seed);
         hosted.opened(number);
         var replica = replicas.create(number);
