@@ -45,6 +45,16 @@ public final class Proposer implements AutoCloseable {
      */
     private static final int NEXT_ENTRY_BYTES = 256 << 10;
 
+    /**
+     * After an entry of this size, the next one waits until its producers have sent as much again. They have a fixed
+     * number of requests in flight, which would otherwise stay divided among two entries, and most of the cost is per
+     * entry.
+     */
+    private static final int GATHER_AFTER_BYTES = 32 << 10;
+
+    /** The longest time of that wait. It is also no longer than the last entry took. */
+    private static final long GATHER_NANOS_MAX = 2_000_000;
+
     /** Maximum number of entries in flight. */
     private static final int IN_FLIGHT_MAX = 4;
 
@@ -73,6 +83,13 @@ public final class Proposer implements AutoCloseable {
     private final Map<PartitionId, List<Pending>> held = new HashMap<>();
 
     private int queuedBytes;
+
+    /**
+     * The next entry is due once this many bytes are queued, or at {@link #gatherUntilNanos}; 0 if it does not wait.
+     */
+    private int gatherBytes;
+
+    private long gatherUntilNanos;
     private int inFlight;
     private boolean proposing;
     private boolean closed;
@@ -163,7 +180,7 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             while (!closed && !due()) {
-                changed.awaitUninterruptibly();
+                awaitChange();
             }
             return closed ? List.of() : take();
         } finally {
@@ -171,9 +188,26 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
+    private void awaitChange() {
+        if (gatherBytes == 0) {
+            changed.awaitUninterruptibly();
+            return;
+        }
+        try {
+            if (changed.awaitNanos(gatherUntilNanos - System.nanoTime()) <= 0) {
+                gatherBytes = 0;
+            }
+        } catch (InterruptedException e) {
+            // Only close ends this thread.
+            gatherBytes = 0;
+        }
+    }
+
     private boolean due() {
         return !proposing
-                && (inFlight == 0 ? !queue.isEmpty() : queuedBytes >= NEXT_ENTRY_BYTES && inFlight < IN_FLIGHT_MAX)
+                && (inFlight == 0
+                        ? !queue.isEmpty() && queuedBytes >= gatherBytes
+                        : queuedBytes >= NEXT_ENTRY_BYTES && inFlight < IN_FLIGHT_MAX)
                 && !takingOver.getAsBoolean();
     }
 
@@ -203,6 +237,7 @@ public final class Proposer implements AutoCloseable {
             bytes += head.bytes();
         }
         queuedBytes -= bytes;
+        gatherBytes = 0;
         if (taken.getFirst().isLarge()) {
             hold(taken.getFirst().partition);
         } else {
@@ -248,6 +283,7 @@ public final class Proposer implements AutoCloseable {
 
     private void submit(List<Pending> batch) {
         var first = batch.getFirst();
+        long startNanos = System.nanoTime();
         var submitted = first.isLarge()
                 ? inParts.apply(AppendEntry.withoutCopy(clock.millis(), first.item()))
                 : submitter.submit(new AppendEntry(
@@ -258,7 +294,7 @@ public final class Proposer implements AutoCloseable {
             if (first.isLarge()) {
                 release(first.partition);
             } else {
-                entryAnswered();
+                entryAnswered(batch.stream().mapToInt(Pending::bytes).sum(), System.nanoTime() - startNanos);
             }
             if (failure == null) {
                 answer(batch, outcome.map(reply -> AppendReply.read(ByteBuffer.wrap(reply), batch.size())));
@@ -268,10 +304,16 @@ public final class Proposer implements AutoCloseable {
         });
     }
 
-    private void entryAnswered() {
+    private void entryAnswered(int bytes, long tookNanos) {
         lock.lock();
         try {
             inFlight--;
+            if (inFlight == 0 && bytes >= GATHER_AFTER_BYTES) {
+                // A little less than was answered, because the sizes of batches vary.
+                gatherBytes = Math.min(ENTRY_BYTES / 2, queuedBytes + bytes - bytes / 8);
+                gatherUntilNanos = System.nanoTime() + Math.min(tookNanos, GATHER_NANOS_MAX);
+                changed.signal();
+            }
             signalDue();
         } finally {
             lock.unlock();

@@ -169,6 +169,20 @@ class ProposerTest {
     }
 
     @Test
+    void aSmallAppendAfterALargeEntryIsProposedAlthoughNoMoreFollow() throws Exception {
+        // Given
+        var _ = append(100 << 10);
+        var first = submitter.next();
+        var _ = append(100);
+
+        // When
+        first.applied();
+
+        // Then
+        assertEquals(1, submitter.next().items());
+    }
+
+    @Test
     void noMoreThanFourEntriesAreInFlight() throws Exception {
         // Given
         var _ = append(100);
