@@ -206,9 +206,11 @@ final class Connection {
         return parked;
     }
 
-    /** Whether its next request has waited for memory for a long time. */
+    /** Whether its next request or its next response has waited for memory for a long time. */
     boolean isStarved(long nowNs, long allowedNs) {
-        return parked != null && parked.isStarved(nowNs, allowedNs);
+        var oldest = exchanges.peek();
+        return (parked != null && parked.isStarved(nowNs, allowedNs))
+                || (oldest != null && oldest.isStarved(nowNs, allowedNs));
     }
 
     /** Whether records that it sent are still to be appended. */

@@ -28,6 +28,8 @@ final class Exchange {
     private long sendBytes = -1;
 
     private boolean reserved;
+    private boolean starved;
+    private long starvedSinceNs;
     private boolean counted;
     private int throttleMs;
     private long handlingNs;
@@ -73,8 +75,21 @@ final class Exchange {
 
     /** Reserves memory for the response; false if it is not available. Must succeed before the request starts. */
     boolean reserveResponse() {
-        reserved = reserved || frame == null || frame.reserve(responseBytes);
+        reserved = noted(reserved || frame == null || frame.reserve(responseBytes));
         return reserved;
+    }
+
+    private boolean noted(boolean gotMemory) {
+        if (!gotMemory && !starved) {
+            starvedSinceNs = System.nanoTime();
+        }
+        starved = !gotMemory;
+        return gotMemory;
+    }
+
+    /** Whether it has waited for the memory of its response for a long time. */
+    boolean isStarved(long nowNs, long allowedNs) {
+        return starved && nowNs - starvedSinceNs > allowedNs;
     }
 
     /** The memory for sending the response, in bytes. Computed once, as a response may wait for it. */
@@ -87,7 +102,7 @@ final class Exchange {
 
     /** Replaces the estimate by the actual size of the response; false if the memory is not available. */
     boolean reserveActual(long bytes) {
-        if (frame != null && bytes != responseBytes && !frame.adjust(bytes - responseBytes)) {
+        if (!noted(frame == null || bytes == responseBytes || frame.adjust(bytes - responseBytes))) {
             return false;
         }
         responseBytes = bytes;

@@ -112,7 +112,7 @@ final class RequestMemory {
                 ofAddress.used.addAndGet(-more);
             }
             boolean small = bytes + more <= SMALL_BYTES;
-            if (small ? reserveSmall(more) : mayExceedLimit()) {
+            if ((small && reserveSmall(more)) || mayExceedLimit()) {
                 add(more);
                 return true;
             }

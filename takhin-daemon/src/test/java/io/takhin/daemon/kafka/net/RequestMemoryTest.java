@@ -64,4 +64,17 @@ class RequestMemoryTest {
         small.close();
         assertEquals(-MIB, memory.free());
     }
+
+    @Test
+    void theOldestRequestOfAConnectionGetsMemoryWhenLaterOnesHoldTheReserve() {
+        // Given
+        assertTrue(memory.share(one).tryAdd(BYTES_MAX));
+        var oldest = memory.share(one);
+        for (var later = oldest.next(); later.tryAdd(1000); ) {
+            later = later.next();
+        }
+
+        // When, then
+        assertTrue(oldest.tryAdd(1000));
+    }
 }
