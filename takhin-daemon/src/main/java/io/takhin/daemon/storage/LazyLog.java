@@ -397,6 +397,11 @@ final class LazyLog implements ReplicaLog {
     }
 
     @Override
+    public boolean isCompacted() {
+        return all.config(id).compact;
+    }
+
+    @Override
     public long deleteRetentionMs() {
         return all.requestedConfig(id).deleteRetentionMs;
     }

@@ -59,6 +59,28 @@ class HostileEntriesIT {
     private record Attack(Function<RaftBackend, RaftGroupMember<?>> group, ByteBuffer entry, Reason refusal) {}
 
     @Test
+    void verifyReportsAReplicaWithAGapInATopicThatIsNotCompacted() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 3, 1)) {
+            // Given
+            var topic = create(cluster, "good", Map.of());
+            var partition = topic.partition(0);
+            assertServes(cluster, partition);
+            assertServes(cluster, partition);
+            Replicas.assertIdentical(cluster, topic);
+
+            // When a salvage has lost the last record of one replica
+            var log = cluster.node(2).localRaftGroups().replicas().log(partition);
+            long end = log.endOffset();
+            log.revertTo(end - 1);
+            log.skipTo(end);
+
+            // Then
+            var verified = cluster.node(1).admin().verify(RaftCluster.AWAIT_TIMEOUT);
+            assertTrue(!verified.identical() && verified.toString().contains("differs"), verified::toString);
+        }
+    }
+
+    @Test
     void theClusterServesWhateverAPeerProposesAndWhateverIsCommitted() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1)) {
             // Given

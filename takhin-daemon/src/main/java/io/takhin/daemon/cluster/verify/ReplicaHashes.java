@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.verify;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchBuffers;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
@@ -124,7 +125,7 @@ public final class ReplicaHashes {
         var hashes = new ArrayList<String>();
         long bytes = 0;
         for (var extent : query.extents()) {
-            if (log(extent).mayHaveGaps()) {
+            if (log(extent).isCompacted()) {
                 hashes.add(COMPACTED);
             } else {
                 var digest = sha256();
@@ -152,19 +153,20 @@ public final class ReplicaHashes {
                 throw new IOException("the comparison was abandoned");
             }
             var chunk = read(log.read(new ReadRequest(offset, CHUNK_BYTES, true, Isolation.READ_UNCOMMITTED)));
-            int used = 0;
             long next = offset;
             for (var header : BatchHeader.readAll(chunk.duplicate())) {
                 if (chunk.getLong(header.position()) < extent.endOffset()) {
-                    used = header.position() + header.sizeBytes();
+                    // A salvage marks the end of a gap with a batch without records.
+                    if (chunk.getInt(header.position() + BatchFormat.COUNT) > 0) {
+                        digest.update(chunk.slice(header.position(), header.sizeBytes()));
+                    }
+                    bytes += header.sizeBytes();
                     next = chunk.getLong(header.position()) + header.lastOffsetDelta() + 1;
                 }
             }
             if (next <= offset) {
                 throw new IOException("no records at offset " + offset + " of partition " + extent.partition());
             }
-            digest.update(chunk.slice(0, used));
-            bytes += used;
             offset = next;
         }
         return bytes;

@@ -22,10 +22,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -214,7 +216,10 @@ public final class Verification {
         return repeated(peers.time(), () -> peers.query(group.id(), peer, query), deadline)
                 .handle((bytes, failure) -> {
                     if (failure != null) {
-                        return nothing("it did not answer: " + failure.getMessage());
+                        var cause = failure instanceof CompletionException
+                                ? Objects.requireNonNullElse(failure.getCause(), failure)
+                                : failure;
+                        return nothing("it did not answer: " + cause.getMessage());
                     }
                     var hashes = RecordJson.read(bytes, Hashes.class, RecordJson.Unknown.IGNORE);
                     return new Answer(hashes.hashes(), hashes.index(), hashes.bytes(), "");

@@ -66,6 +66,9 @@ public interface ReplicaLog extends PartitionLog {
      */
     boolean mayHaveGaps();
 
+    /** Whether the topic's cleanup.policy includes compact. */
+    boolean isCompacted();
+
     /**
      * How long compaction keeps tombstones and the ends of transactions, in ms. A replica that has copied nothing for
      * longer may lack some that no other replica has any more.

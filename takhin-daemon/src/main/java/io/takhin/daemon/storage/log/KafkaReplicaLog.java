@@ -221,6 +221,11 @@ public final class KafkaReplicaLog extends KafkaPartitionLog implements ReplicaL
     }
 
     @Override
+    public boolean isCompacted() {
+        return unified().config().compact;
+    }
+
+    @Override
     public long deleteRetentionMs() {
         return requestedConfig.get().deleteRetentionMs;
     }

@@ -193,6 +193,11 @@ final class SimulatedLog implements ReplicaLog {
     }
 
     @Override
+    public boolean isCompacted() {
+        return false;
+    }
+
+    @Override
     public long deleteRetentionMs() {
         return Long.MAX_VALUE;
     }
