@@ -63,6 +63,8 @@ public final class DataGroup implements ClusterMachine {
 
     private final AtomicLong snapshottedAdoptions = new AtomicLong();
 
+    private volatile long adoptedIndex = -1;
+
     /** Used by the thread that applies entries. */
     private ByteBuffer copy = ByteBuffer.allocate(0);
 
@@ -126,7 +128,11 @@ public final class DataGroup implements ClusterMachine {
             faults.entrySkipped("data-" + image.group(), index, applied.fault());
         }
         image = applied.image();
+        long before = adoptions.get();
         applied.effects().forEach(this::carryOut);
+        if (adoptions.get() != before) {
+            adoptedIndex = index;
+        }
         return switch (applied.reply()) {
             case DataMachine.Reply.Command(var reply) -> RecordJson.toBytes(reply);
             case DataMachine.Reply.Appends(var partitions, var outcomes) ->
@@ -230,6 +236,11 @@ public final class DataGroup implements ClusterMachine {
      */
     public boolean isDurable() {
         return isComplete() && snapshottedAdoptions.get() == adoptions.get();
+    }
+
+    /** The last entry with a handover that this process has applied, -1 for none. Thread-safe. */
+    public long adoptedIndex() {
+        return adoptedIndex;
     }
 
     private Set<PartitionId> offline() {

@@ -212,4 +212,14 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         // Appends that waited for this node to win an election are refused if it did not.
         proposer.leaderChanged();
     }
+
+    /**
+     * An index that includes the present members and all handovers. Before a replica has applied it, it can't know
+     * whether it lacks records.
+     */
+    public long settledIndex() {
+        long snapshotted =
+                snapshotter().newest().map(snapshot -> snapshot.at().index()).orElse(-1L);
+        return Math.max(membershipIndex(), Math.max(snapshotted, machine().adoptedIndex()));
+    }
 }

@@ -111,13 +111,13 @@ public final class MemberDriver {
                         .isPresent();
     }
 
-    /** Whether a member has applied its own admission, and lacks no records. */
+    /** Whether a member has applied its own admission and all handovers, and lacks no records. */
     private boolean isComplete(int id, DataGroupMember group) {
         return id == group.nodeId()
                 ? group.machine().isDurable()
                 : monitor.alive(id)
                         && monitor.status(id)
-                                .filter(status -> status.hasAll(group.name(), group.membershipIndex()))
+                                .filter(status -> status.hasAll(group.name(), group.settledIndex()))
                                 .isPresent();
     }
 
