@@ -76,7 +76,10 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
     /** Directories that have got a new log since the last {@link #flush}. */
     final UnsyncedDirectories unsynced;
 
-    /** The logs that have failed and have not been recovered since. While there is one, no shutdown is clean. */
+    /**
+     * The logs that have failed and have not been recovered since. They keep their checkpoints, without which damage
+     * would look like an incomplete write, and no shutdown is clean.
+     */
     final Set<PartitionId> unrecovered = ConcurrentHashMap.newKeySet();
 
     volatile boolean opened;
@@ -179,8 +182,8 @@ public abstract sealed class KafkaLogStore implements LogStore permits KafkaRepl
                     publish(resting.find(partition).orElseThrow(), endOffsets);
                 }
             } catch (IOException e) {
-                resting.remove(partition);
                 unrecovered.add(partition);
+                resting.remove(partition);
                 failureHandler.handle(partition, e);
             }
             progress.opened(openedCount.incrementAndGet(), pending.size());

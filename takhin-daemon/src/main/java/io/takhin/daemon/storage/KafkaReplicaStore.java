@@ -208,10 +208,14 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
         close(partition);
         var directory = PartitionDirectory.list(opener.directory(topic, partition));
         if (!rules.logConfig(topic.configs()).compact && LogRepair.isPossible(directory)) {
-            // Records may be missing at the end, and are copied afterwards.
-            long last = directory.segments().getLast().baseOffset();
-            files.lowerRecoveryPoint(partition, Math.min(last, state.endOffset()));
-            return LogRepair.run(directory, state.startOffset(), state.endOffset(), source, () -> !opened);
+            var replaced = LogRepair.run(directory, state.startOffset(), state.endOffset(), source, () -> !opened);
+            if (replaced.isPresent()) {
+                // Records may be missing at the end, and are copied afterwards. Not before: a start would truncate the
+                // log at damage that is left.
+                long last = directory.segments().getLast().baseOffset();
+                files.lowerRecoveryPoint(partition, Math.min(last, state.endOffset()));
+            }
+            return replaced;
         }
         return OptionalInt.empty();
     }
@@ -238,11 +242,13 @@ public final class KafkaReplicaStore extends KafkaLogStore implements ReplicaSto
     public long salvage(TopicState topic, PartitionId partition, PartitionState state, List<Batches> others)
             throws IOException {
         close(partition);
-        files.lowerRecoveryPoint(partition, 0);
         compactor.retry(partition);
         var directory = opener.directory(topic, partition);
         DurableFiles.createDirectories(directory);
-        return LogSalvage.run(PartitionDirectory.list(directory), state.startOffset(), state.endOffset(), others);
+        long lost = LogSalvage.run(PartitionDirectory.list(directory), state.startOffset(), state.endOffset(), others);
+        // Not before: a start would truncate the log at damage that is left.
+        files.lowerRecoveryPoint(partition, 0);
+        return lost;
     }
 
     @Override

@@ -213,7 +213,7 @@ public final class LogMaintenance implements KafkaPartitionLog.Checkpoints {
         flusher.syncEpochs(logs);
         // A recovery point says that the log exists.
         resting.syncDirectories();
-        files.update(recoveryPoints, startOffsets, resting::hasFiles);
+        files.update(recoveryPoints, startOffsets, resting::needsOffsets);
     }
 
     /** Closes files and unmaps indexes of segments that were not used since the last call. */

@@ -109,6 +109,11 @@ final class RestingLogs {
         return log != null && !log.hasNoFiles();
     }
 
+    /** Whether the checkpoints must keep the offsets of a partition. */
+    boolean needsOffsets(PartitionId id) {
+        return store.unrecovered.contains(id) || hasFiles(id);
+    }
+
     /** Adds a log that has no files, and gets them with its first record. */
     void addEmpty(PartitionId id) {
         var log = new LazyLog(this, id);

@@ -93,7 +93,9 @@ public final class LogRecovery {
                 scanFlushed(segments.get(n));
             }
             // In other logs the gap in the offsets shows this.
-            if (n < firstToScan() && !rules.gapless() && segments.get(n).wasEmptied()) {
+            if (isClosedWithFlushedRecords(n)
+                    && !rules.gapless()
+                    && segments.get(n).wasEmptied()) {
                 reportEmptied(segments.get(n));
             }
         }
@@ -131,6 +133,10 @@ public final class LogRecovery {
             n--;
         }
         return n;
+    }
+
+    private boolean isClosedWithFlushedRecords(int n) {
+        return n < segments.size() - 1 && (lastRun.clean() || segments.get(n).baseOffset() < lastRun.recoveryPoint());
     }
 
     private void reportEmptied(SegmentFiles segment) throws IOException {

@@ -218,6 +218,50 @@ class ReplicaRecoveryTest {
         assertFalse(Files.exists(directory.resolve("a/.clean")));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedLogIsNotTruncatedByTheNextStart(boolean repairFailed) throws IOException {
+        // Given
+        var both = damaged(TOPIC);
+        var node = both.getFirst();
+        var before = Files.readAllBytes(segment("a"));
+        node.peers = repairFailed ? List.of(withDamagedRecords(both.getLast())) : List.of();
+        node.group.recover(node);
+
+        // When
+        node.store.close();
+        nodes.remove(node);
+        var restarted = new Node("a", node.snapshot);
+
+        // Then: the records after the snapshot may be removed, because the Raft log has them
+        assertTrue(restarted.replicas.isOffline(BROKEN));
+        assertTrue(Files.size(segment("a")) > 0.9 * before.length, "valid records follow the damage");
+    }
+
+    @Test
+    void anEmptiedSegmentWithTheRecoveryPointIsNoticedAfterAKill() throws IOException {
+        // Given
+        var node = node("a", COMPACTED);
+        node.append(BROKEN, Records.batchAt(5, "one"));
+        node.append(BROKEN, Records.batchAt(5, "two"));
+        OpenLog.of(node.store.replica(BROKEN).orElseThrow()).unified().roll();
+        node.append(BROKEN, Records.batchAt(5, "three"));
+        var first = node("b", COMPACTED);
+        first.append(BROKEN, Records.batchAt(5, "one"));
+        first.writeSnapshot();
+        node.store.close();
+        nodes.remove(node);
+        Files.delete(directory.resolve("a/.clean"));
+        PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
+        Files.write(segment("a"), new byte[0]);
+
+        // When
+        var restarted = new Node("a", first.snapshot);
+
+        // Then
+        assertTrue(restarted.replicas.isOffline(BROKEN));
+    }
+
     @Test
     void aLaggingCompactedLogIsKeptIfThePeerCannotBeRead() throws IOException {
         // Given
@@ -684,6 +728,7 @@ class ReplicaRecoveryTest {
 
         // Then
         assertTrue(child.isDurable());
+        assertTrue(child.adoptedIndex() >= 0);
     }
 
     /** A new group on a node, which has taken over one partition. */
