@@ -53,11 +53,6 @@ public final class LogRecovery {
      * @throws CorruptLogException if flushed records are missing or damaged
      */
     public static void inspect(PartitionDirectory files, LastShutdown lastRun) throws IOException {
-        if (files.swapping()) {
-            // A compaction was interrupted between its two renames. Kafka completes it, and its output is verified on
-            // first read.
-            return;
-        }
         var inspector = new LogRecovery(files, lastRun);
         inspector.run();
         if (inspector.lossAccepted) {
@@ -80,11 +75,31 @@ public final class LogRecovery {
 
     private void run() throws IOException {
         if (segments.isEmpty()) {
-            if (lastRun.recoveryPoint() > 0) {
+            if (lastRun.recoveryPoint() > 0 && !files.swapping()) {
                 reportLoss(directory, 0, lastRun.startOffset(), "its segments are missing");
             }
             return;
         }
+        // Otherwise a compaction was interrupted between its two renames. Kafka completes it, and its output is
+        // verified on first read.
+        if (!files.swapping()) {
+            checkClosed();
+        }
+        // Not for a log that has never had a record: with indexes, it would open despite an invalid
+        // segment.index.bytes.
+        if (lastRun.clean()
+                && segments.getLast().baseOffset() > 0
+                && segments.getLast().logBytes() == 0) {
+            createIndexes(segments.getLast());
+        }
+        if (lastRun.clean()) {
+            checkEnd();
+        } else {
+            checkUnflushed();
+        }
+    }
+
+    private void checkClosed() throws IOException {
         for (int n = 0; n < segments.size(); n++) {
             // Kafka recovers a segment without an index and would truncate it at the first damaged batch, which would
             // leave a gap.
@@ -99,17 +114,10 @@ public final class LogRecovery {
                 reportEmptied(segments.get(n));
             }
         }
-        // Not for a log that has never had a record: with indexes, it would open despite an invalid
-        // segment.index.bytes.
-        if (lastRun.clean()
-                && segments.getLast().baseOffset() > 0
-                && segments.getLast().logBytes() == 0) {
-            createIndexes(segments.getLast());
-        }
-        if (lastRun.clean()) {
-            checkEnd();
-        } else {
-            checkUnflushed();
+        for (var missing : rules.gapless() ? List.<SegmentFiles>of() : files.missingSegments()) {
+            if (missing.wasEmptied()) {
+                reportEmptied(missing);
+            }
         }
     }
 
@@ -140,7 +148,7 @@ public final class LogRecovery {
     }
 
     private void reportEmptied(SegmentFiles segment) throws IOException {
-        reportLoss(segment.log(), 0, segment.baseOffset(), "the file is empty, but its index has entries");
+        reportLoss(segment.log(), 0, segment.baseOffset(), "the file is empty or missing, but its index has entries");
         Files.deleteIfExists(segment.offsetIndex());
         Files.delete(segment.timeIndex());
     }

@@ -26,6 +26,7 @@ public final class StoreCheckpoints {
     private final StoredOffsets recoveryPoints;
     private final StoredOffsets startOffsets;
     private boolean clean;
+    private boolean pointsLost;
 
     /** The partitions that may have offsets although their logs are gone. */
     private final Set<PartitionId> removed = new HashSet<>();
@@ -47,7 +48,8 @@ public final class StoreCheckpoints {
             recoveryPoints.read();
         } catch (CorruptLogException e) {
             clean = false;
-            LOG.atWarn().setCause(e).log("The recovery points can't be read: all segments of all logs are checked");
+            pointsLost = true;
+            LOG.atWarn().setCause(e).log("The recovery points can't be read: all logs are checked");
             recoveryPoints.discard();
         }
     }
@@ -57,7 +59,8 @@ public final class StoreCheckpoints {
      * their logs are created again if they are needed, and would then seem to have lost flushed records.
      */
     public synchronized void retain(Map<PartitionId, Long> endOffsets) throws IOException {
-        var points = new HashMap<PartitionId, Long>();
+        // The snapshots that have these end offsets were written after a flush.
+        var points = new HashMap<PartitionId, Long>(pointsLost ? endOffsets : Map.of());
         var starts = new HashMap<PartitionId, Long>();
         for (var id : recoveryPoints.partitions()) {
             long limit = endOffsets.getOrDefault(id, 0L);

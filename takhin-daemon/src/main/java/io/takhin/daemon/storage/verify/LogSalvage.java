@@ -11,16 +11,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Rewrites a closed log of which no replica is intact. It keeps the log's valid batches, fills what is damaged or
- * missing with the valid batches of other replicas, and leaves a gap in the offsets where none has any. Segments are
- * replaced one by one and atomically, so an interrupted run can be repeated.
+ * missing with the valid batches of other replicas, and leaves a gap in the offsets where none has any. No segment is
+ * replaced before all replacements are written, so an interrupted run can be repeated.
  */
 public final class LogSalvage {
     private static final Logger LOG = LoggerFactory.getLogger(LogSalvage.class);
@@ -30,6 +32,10 @@ public final class LogSalvage {
 
     private final PartitionDirectory files;
     private final List<Batches> others;
+
+    /** The segments that have a replacement. */
+    private final List<Path> changed = new ArrayList<>();
+
     private long lostOffsets;
 
     /** The offset after the last batch that was written. */
@@ -50,8 +56,9 @@ public final class LogSalvage {
     public static long run(PartitionDirectory files, long startOffset, long endOffset, List<Batches> others)
             throws IOException {
         var salvage = new LogSalvage(files, others);
-        var segments = new ArrayList<>(files.segments().stream()
+        var segments = new ArrayList<>(Stream.concat(files.segments().stream(), files.missingSegments().stream())
                 .filter(segment -> segment.baseOffset() < endOffset)
+                .sorted(Comparator.comparingLong(SegmentFiles::baseOffset))
                 .toList());
         if (startOffset < endOffset
                 && (segments.isEmpty() || segments.getFirst().baseOffset() > startOffset)) {
@@ -65,6 +72,14 @@ public final class LogSalvage {
                 kept.add(segments.get(n).log());
             }
         }
+        for (var log : salvage.changed) {
+            Files.move(Path.of(log + TEMPORARY), log, StandardCopyOption.ATOMIC_MOVE);
+        }
+        // Last, because a repeated run would take the gaps of a marked log for the work of compaction.
+        if (salvage.lostOffsets > 0) {
+            DurableFiles.syncDirectory(files.path());
+            PartitionDirectory.markCompacted(files.path());
+        }
         for (var name : PartitionDirectory.list(files.path()).names()) {
             if (!kept.contains(files.path().resolve(name))) {
                 Files.delete(files.path().resolve(name));
@@ -74,11 +89,12 @@ public final class LogSalvage {
         return salvage.lostOffsets;
     }
 
-    /** Replaces a segment by one with the offsets before {@code end}, and returns its size. */
+    /** Writes the replacement of a segment, with the offsets before {@code end}, and returns its size. */
     private long rewrite(SegmentFiles segment, long end, boolean last) throws IOException {
         var temporary = Path.of(segment.log() + TEMPORARY);
         next = segment.baseOffset();
         boolean emptied = segment.wasEmptied();
+        long keptBytes = 0;
         try (var in = FileChannel.open(
                         segment.log(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 var out = FileChannel.open(
@@ -96,6 +112,7 @@ public final class LogSalvage {
                 for (long at = batch.position(); at < batch.endPosition(); ) {
                     at += in.transferTo(at, batch.endPosition() - at, out);
                 }
+                keptBytes += batch.size();
                 next = batch.nextOffset();
             }
             if (gapless || valid.skipped() || emptied || last) {
@@ -103,11 +120,13 @@ public final class LogSalvage {
             }
             out.force(true);
         }
-        if (lostOffsets > 0) {
-            PartitionDirectory.markCompacted(files.path());
+        long bytes = Files.size(temporary);
+        if (keptBytes == bytes && bytes == segment.logBytes()) {
+            Files.delete(temporary);
+        } else {
+            changed.add(segment.log());
         }
-        Files.move(temporary, segment.log(), StandardCopyOption.ATOMIC_MOVE);
-        return segment.logBytes();
+        return bytes;
     }
 
     /** Appends the batches before an offset that the other replicas have, and counts the offsets that none has. */

@@ -2,6 +2,7 @@ package io.takhin.daemon.storage.verify;
 
 import io.takhin.common.file.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +73,26 @@ public record PartitionDirectory(Path path, Set<String> names) {
                 .toList();
     }
 
+    /**
+     * The segments before the last one that have a time index, although their records are neither there nor being
+     * deleted by Kafka.
+     */
+    public List<SegmentFiles> missingSegments() {
+        long last =
+                segments().stream().mapToLong(SegmentFiles::baseOffset).max().orElse(-1);
+        return names.stream()
+                .filter(name -> name.endsWith(LogFileUtils.TIME_INDEX_FILE_SUFFIX))
+                .map(name -> new SegmentFiles(path, LogFileUtils.offsetFromFileName(name)))
+                .filter(segment -> {
+                    var log = String.valueOf(segment.log().getFileName());
+                    return segment.baseOffset() < last
+                            && !has(log)
+                            && !has(log + LogFileUtils.DELETED_FILE_SUFFIX)
+                            && !swapping();
+                })
+                .toList();
+    }
+
     /** The constraints on the log's batches. */
     public BatchScanner.Rules rules() throws IOException {
         return new BatchScanner.Rules(
@@ -80,14 +102,16 @@ public record PartitionDirectory(Path path, Set<String> names) {
 
     /** Kafka's file has a version, the number of entries, and one line {@code epoch startOffset} for each epoch. */
     private static int newestEpoch(Path file) throws IOException {
-        var lines = Files.readAllLines(file);
+        var lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
         try {
+            // Kafka would fail on any of them, with an error that does not count as damage.
+            lines.stream().flatMap(line -> Stream.of(line.split(" ", 2))).forEach(Long::parseLong);
             return lines.size() <= 2
                     ? Integer.MAX_VALUE
                     : Integer.parseInt(lines.getLast().split(" ", 2)[0]);
         } catch (NumberFormatException e) {
             throw new CorruptLogException(
-                    file, "the last line is not an epoch and an offset; restore " + file.getParent() + " from a copy");
+                    file, "a line is not an epoch and an offset; restore " + file.getParent() + " from a copy");
         }
     }
 }

@@ -468,7 +468,51 @@ class ReplicaRecoveryTest {
     }
 
     @Test
-    void anEmptiedSegmentOfACompactedLogIsNoticedAndSalvaged() throws IOException {
+    void aDamagedFileOfLeaderEpochsIsRepaired() throws IOException {
+        // Given
+        var node = node("a", TOPIC);
+        var peer = node("b", TOPIC);
+        for (var each : List.of(node, peer)) {
+            each.append(BROKEN, Records.batchAt(5, "one"));
+            each.writeSnapshot();
+        }
+        node.store.close();
+        nodes.remove(node);
+        var epochs = segment("a").resolveSibling("leader-epoch-checkpoint");
+        var bytes = Files.readAllBytes(epochs);
+        bytes[bytes.length - 2] ^= (byte) 0x80;
+        Files.write(epochs, bytes);
+        var restarted = new Node("a", node.snapshot);
+        restarted.log.addAll(node.log);
+
+        // When
+        restarted.peers = List.of(query -> peer.group.answer(ByteBuffer.wrap(query)));
+        restarted.group.recover(restarted);
+
+        // Then
+        assertEquals(List.of("orders-0"), faults.repaired());
+        assertEquals(1, restarted.end(BROKEN));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damageIsNoticedAfterAnInterruptedCompactionOrWithoutRecoveryPoints(boolean swapping) throws IOException {
+        // Given
+        var node = damaged(COMPACTED).getFirst();
+        node.store.close();
+        nodes.remove(node);
+        Files.writeString(swapping ? Path.of(segment("a") + ".swap") : directory.resolve("a/recovery-points"), "?");
+
+        // When
+        var restarted = new Node("a", node.snapshot);
+
+        // Then
+        assertTrue(restarted.replicas.offline().isDamaged(BROKEN));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptiedSegmentOfACompactedLogIsNoticedAndSalvaged(boolean deleted) throws IOException {
         // Given two segments, of which the first is emptied on a stopped node
         var node = node("a", COMPACTED);
         var peer = node("b", COMPACTED);
@@ -482,6 +526,9 @@ class ReplicaRecoveryTest {
         nodes.remove(node);
         PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
         Files.write(segment("a"), new byte[0]);
+        if (deleted) {
+            Files.delete(segment("a"));
+        }
         var restarted = new Node("a", node.snapshot);
         restarted.log.addAll(node.log);
         assertTrue(restarted.replicas.isOffline(BROKEN));
