@@ -98,6 +98,12 @@ public final class LogOpener {
             // Kafka's metrics would add five gauges for each log to a global registry. takhin has metrics of its own.
             opened.log.removeLogMetrics();
             opened.log.updateConfig(config);
+            try {
+                LogRecovery.checkLoaded(files, lastRun, opened.log.logEndOffset());
+            } catch (IOException e) {
+                opened.log.closeQuietly();
+                throw e;
+            }
             return opened;
         } catch (RuntimeException | InternalError e) {
             // Thrown by Kafka, or by Java for an index of size 0 and for a write to a mapped index on a full disk.

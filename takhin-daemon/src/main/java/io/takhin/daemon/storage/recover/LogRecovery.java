@@ -61,6 +61,18 @@ public final class LogRecovery {
     }
 
     /**
+     * Checks the log that Kafka has loaded from these files. In a compacted log, nothing would notice later that it has
+     * removed records.
+     *
+     * @throws CorruptLogException if flushed records are missing
+     */
+    public static void checkLoaded(PartitionDirectory files, LastShutdown lastRun, long endOffset) throws IOException {
+        if (endOffset < lastRun.recoveryPoint() && !files.has(ACCEPT_LOSS_FILE)) {
+            new LogRecovery(files, lastRun).reportLoss(files.path(), 0, endOffset, "the log ends there");
+        }
+    }
+
+    /**
      * Keeps the operator's acceptance of a loss for the next start, because a running node has told clients of those
      * records.
      *
@@ -84,6 +96,11 @@ public final class LogRecovery {
         // verified on first read.
         if (!files.swapping()) {
             checkClosed();
+        }
+        for (var missing : rules.gapless() ? List.<SegmentFiles>of() : files.missingSegments()) {
+            if (missing.wasEmptied()) {
+                reportEmptied(missing);
+            }
         }
         // Not for a log that has never had a record: with indexes, it would open despite an invalid
         // segment.index.bytes.
@@ -114,11 +131,6 @@ public final class LogRecovery {
                 reportEmptied(segments.get(n));
             }
         }
-        for (var missing : rules.gapless() ? List.<SegmentFiles>of() : files.missingSegments()) {
-            if (missing.wasEmptied()) {
-                reportEmptied(missing);
-            }
-        }
     }
 
     /** A segment gets its indexes with its first record, but Kafka's loader logs an error if it has none. */
@@ -136,7 +148,8 @@ public final class LogRecovery {
         if (lastRun.clean()) {
             return last;
         }
-        int n = last;
+        // Without leader epochs it recovers all.
+        int n = rules.leaderEpochMax() == Integer.MAX_VALUE ? 0 : last;
         while (n > 0 && segments.get(n).baseOffset() > lastRun.recoveryPoint()) {
             n--;
         }

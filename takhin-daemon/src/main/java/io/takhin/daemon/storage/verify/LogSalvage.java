@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,8 +54,9 @@ public final class LogSalvage {
      * @param others each returns its first valid batches that end after an offset, or none; one that fails is skipped
      * @return the number of offsets that no replica has a valid batch for; in a compacted log, not all had a record
      */
-    public static long run(PartitionDirectory files, long startOffset, long endOffset, List<Batches> others)
+    public static long run(PartitionDirectory found, long startOffset, long endOffset, List<Batches> others)
             throws IOException {
+        var files = withSwapsCompleted(found);
         var salvage = new LogSalvage(files, others);
         var segments = new ArrayList<>(Stream.concat(files.segments().stream(), files.missingSegments().stream())
                 .filter(segment -> segment.baseOffset() < endOffset)
@@ -87,6 +89,19 @@ public final class LogSalvage {
         }
         DurableFiles.syncDirectory(files.path());
         return salvage.lostOffsets;
+    }
+
+    /** An interrupted compaction may have renamed the old segments, so that only its new one has their records. */
+    private static PartitionDirectory withSwapsCompleted(PartitionDirectory files) throws IOException {
+        for (var name : files.names()) {
+            if (name.endsWith(LogFileUtils.LOG_FILE_SUFFIX + LogFileUtils.SWAP_FILE_SUFFIX)) {
+                var log = new SegmentFiles(files.path(), LogFileUtils.offsetFromFileName(name)).log();
+                if (Files.notExists(log)) {
+                    Files.move(files.path().resolve(name), log, StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+        }
+        return PartitionDirectory.list(files.path());
     }
 
     /** Writes the replacement of a segment, with the offsets before {@code end}, and returns its size. */

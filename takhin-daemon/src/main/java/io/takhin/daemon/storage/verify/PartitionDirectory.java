@@ -9,8 +9,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +27,7 @@ public record PartitionDirectory(Path path, Set<String> names) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDirectory.class);
     private static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
+    private static final Pattern EPOCH_LINE = Pattern.compile("[0-9]{1,10} [0-9]{1,19}");
 
     /** Lists a directory; empty if it doesn't exist. */
     public static PartitionDirectory list(Path path) throws IOException {
@@ -83,14 +84,21 @@ public record PartitionDirectory(Path path, Set<String> names) {
         return names.stream()
                 .filter(name -> name.endsWith(LogFileUtils.TIME_INDEX_FILE_SUFFIX))
                 .map(name -> new SegmentFiles(path, LogFileUtils.offsetFromFileName(name)))
-                .filter(segment -> {
-                    var log = String.valueOf(segment.log().getFileName());
-                    return segment.baseOffset() < last
-                            && !has(log)
-                            && !has(log + LogFileUtils.DELETED_FILE_SUFFIX)
-                            && !swapping();
-                })
+                .filter(segment -> segment.baseOffset() < last
+                        && !has(segment.log(), "")
+                        && !isBeingDeleted(segment)
+                        && !has(segment.log(), LogFileUtils.SWAP_FILE_SUFFIX))
                 .toList();
+    }
+
+    /** Kafka renames the records first. If a renamed index exists too, both are left from an earlier compaction. */
+    private boolean isBeingDeleted(SegmentFiles segment) {
+        return has(segment.log(), LogFileUtils.DELETED_FILE_SUFFIX)
+                && !has(segment.timeIndex(), LogFileUtils.DELETED_FILE_SUFFIX);
+    }
+
+    private boolean has(Path file, String suffix) {
+        return has(file.getFileName() + suffix);
     }
 
     /** The constraints on the log's batches. */
@@ -103,15 +111,20 @@ public record PartitionDirectory(Path path, Set<String> names) {
     /** Kafka's file has a version, the number of entries, and one line {@code epoch startOffset} for each epoch. */
     private static int newestEpoch(Path file) throws IOException {
         var lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-        try {
-            // Kafka would fail on any of them, with an error that does not count as damage.
-            lines.stream().flatMap(line -> Stream.of(line.split(" ", 2))).forEach(Long::parseLong);
-            return lines.size() <= 2
-                    ? Integer.MAX_VALUE
-                    : Integer.parseInt(lines.getLast().split(" ", 2)[0]);
-        } catch (NumberFormatException e) {
-            throw new CorruptLogException(
-                    file, "a line is not an epoch and an offset; restore " + file.getParent() + " from a copy");
+        if (lines.isEmpty()) {
+            return Integer.MAX_VALUE;
         }
+        // Kafka would fail too, but with an error that does not count as damage.
+        if (lines.size() < 2
+                || !lines.get(0).equals("0")
+                || !lines.get(1).equals(String.valueOf(lines.size() - 2))
+                || !lines.stream().skip(2).allMatch(EPOCH_LINE.asMatchPredicate())) {
+            throw new CorruptLogException(
+                    file, "it is not a list of leader epochs; restore " + file.getParent() + " from a copy");
+        }
+        return lines.size() == 2
+                ? Integer.MAX_VALUE
+                : (int) Math.min(
+                        Integer.MAX_VALUE, Long.parseLong(lines.getLast().split(" ", 2)[0]));
     }
 }

@@ -468,6 +468,31 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    void aDamagedCompactedLogWithoutLeaderEpochsIsNotTruncated() throws IOException {
+        // Given the files after a power failure
+        var node = node("a", COMPACTED);
+        node.append(BROKEN, Records.batchAt(5, "one"));
+        node.append(BROKEN, Records.batchAt(5, "two"));
+        OpenLog.of(node.store.replica(BROKEN).orElseThrow()).unified().roll();
+        node.append(BROKEN, Records.batchAt(5, "three"));
+        node.writeSnapshot();
+        node.store.close();
+        nodes.remove(node);
+        Files.delete(directory.resolve("a/.clean"));
+        Files.write(segment("a").resolveSibling("leader-epoch-checkpoint"), new byte[0]);
+        var bytes = Files.readAllBytes(segment("a"));
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(segment("a"), bytes);
+
+        // When
+        var restarted = new Node("a", node.snapshot);
+
+        // Then
+        assertTrue(restarted.replicas.offline().isDamaged(BROKEN));
+        assertArrayEquals(bytes, Files.readAllBytes(segment("a")));
+    }
+
+    @Test
     void aDamagedFileOfLeaderEpochsIsRepaired() throws IOException {
         // Given
         var node = node("a", TOPIC);
@@ -527,7 +552,9 @@ class ReplicaRecoveryTest {
         PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
         Files.write(segment("a"), new byte[0]);
         if (deleted) {
-            Files.delete(segment("a"));
+            // An earlier compaction has left the same names.
+            Files.move(segment("a"), Path.of(segment("a") + ".deleted"));
+            Files.createFile(segment("a").resolveSibling("00000000000000000000.timeindex.deleted"));
         }
         var restarted = new Node("a", node.snapshot);
         restarted.log.addAll(node.log);

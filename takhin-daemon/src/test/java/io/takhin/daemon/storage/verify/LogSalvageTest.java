@@ -51,4 +51,19 @@ class LogSalvageTest {
                         .array(),
                 Files.readAllBytes(second));
     }
+
+    @Test
+    void keepsTheSegmentOfAnInterruptedCompaction() throws IOException {
+        // Given
+        PartitionDirectory.markCompacted(directory);
+        var first = new SegmentFiles(directory, 0).log();
+        Files.write(Path.of(first + ".swap"), batch(1));
+        Files.write(new SegmentFiles(directory, 2).log(), batch(2));
+
+        // When
+        LogSalvage.run(PartitionDirectory.list(directory), 0, 3, List.of());
+
+        // Then
+        assertArrayEquals(batch(1), Files.readAllBytes(first));
+    }
 }
