@@ -238,7 +238,7 @@ public final class ShareCoordination implements AutoCloseable {
                     Math.toIntExact(WRITE_TIMEOUT.toMillis()));
             var config =
                     new ShareCoordinatorConfig(new AbstractConfig(ShareCoordinatorConfig.CONFIG_DEF, configs, false)) {
-                        /** The config does not accept less than 512 KiB. */
+                        // The config does not accept less than 512 KiB.
                         @Override
                         public int shareCoordinatorCachedBufferMaxBytes() {
                             return BatchBufferSize.keptMax();

@@ -86,15 +86,9 @@ public record PartitionDirectory(Path path, Set<String> names) {
                 .map(name -> new SegmentFiles(path, LogFileUtils.offsetFromFileName(name)))
                 .filter(segment -> segment.baseOffset() < last
                         && !has(segment.log(), "")
-                        && !isBeingDeleted(segment)
+                        && !has(segment.log(), LogFileUtils.DELETED_FILE_SUFFIX)
                         && !has(segment.log(), LogFileUtils.SWAP_FILE_SUFFIX))
                 .toList();
-    }
-
-    /** Kafka renames the records first. If a renamed index exists too, both are left from an earlier compaction. */
-    private boolean isBeingDeleted(SegmentFiles segment) {
-        return has(segment.log(), LogFileUtils.DELETED_FILE_SUFFIX)
-                && !has(segment.timeIndex(), LogFileUtils.DELETED_FILE_SUFFIX);
     }
 
     private boolean has(Path file, String suffix) {

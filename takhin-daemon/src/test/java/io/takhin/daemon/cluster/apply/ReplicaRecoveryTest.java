@@ -552,9 +552,7 @@ class ReplicaRecoveryTest {
         PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
         Files.write(segment("a"), new byte[0]);
         if (deleted) {
-            // An earlier compaction has left the same names.
-            Files.move(segment("a"), Path.of(segment("a") + ".deleted"));
-            Files.createFile(segment("a").resolveSibling("00000000000000000000.timeindex.deleted"));
+            Files.delete(segment("a"));
         }
         var restarted = new Node("a", node.snapshot);
         restarted.log.addAll(node.log);

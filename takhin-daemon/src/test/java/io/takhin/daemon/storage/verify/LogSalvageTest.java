@@ -66,4 +66,17 @@ class LogSalvageTest {
         // Then
         assertArrayEquals(batch(1), Files.readAllBytes(first));
     }
+
+    @Test
+    void aSegmentThatKafkaWasDeletingAtAKillIsNotMissing() throws IOException {
+        // Given: the renamed index is left from an earlier compaction
+        var first = new SegmentFiles(directory, 0);
+        Files.createFile(Path.of(first.log() + ".deleted"));
+        Files.createFile(first.timeIndex());
+        Files.createFile(Path.of(first.timeIndex() + ".deleted"));
+        Files.write(new SegmentFiles(directory, 2).log(), batch(2));
+
+        // When, then
+        assertEquals(List.of(), PartitionDirectory.list(directory).missingSegments());
+    }
 }
