@@ -180,26 +180,20 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             while (!closed && !due()) {
-                awaitChange();
+                try {
+                    if (gatherBytes == 0) {
+                        changed.awaitUninterruptibly();
+                    } else if (changed.awaitNanos(gatherUntilNanos - System.nanoTime()) <= 0) {
+                        gatherBytes = 0;
+                    }
+                } catch (InterruptedException e) {
+                    // Only close ends this thread.
+                    gatherBytes = 0;
+                }
             }
             return closed ? List.of() : take();
         } finally {
             lock.unlock();
-        }
-    }
-
-    private void awaitChange() {
-        if (gatherBytes == 0) {
-            changed.awaitUninterruptibly();
-            return;
-        }
-        try {
-            if (changed.awaitNanos(gatherUntilNanos - System.nanoTime()) <= 0) {
-                gatherBytes = 0;
-            }
-        } catch (InterruptedException e) {
-            // Only close ends this thread.
-            gatherBytes = 0;
         }
     }
 
