@@ -69,6 +69,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
                 this::takesOver,
                 () -> machine().image().featureLevel(),
                 clock,
+                time()::nanoTime,
                 proposers);
         this.leaderWait = new LeaderWait(nodeId(), () -> leadership().leader(), time());
     }

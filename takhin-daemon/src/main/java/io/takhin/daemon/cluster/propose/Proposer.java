@@ -24,6 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,6 +75,7 @@ public final class Proposer implements AutoCloseable {
     private final BooleanSupplier takingOver;
     private final IntSupplier featureLevel;
     private final Clock clock;
+    private final LongSupplier nanoTime;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -121,12 +123,14 @@ public final class Proposer implements AutoCloseable {
             BooleanSupplier takingOver,
             IntSupplier featureLevel,
             Clock clock,
+            LongSupplier nanoTime,
             ThreadFactory threads) {
         this.submitter = submitter;
         this.inParts = inParts;
         this.takingOver = takingOver;
         this.featureLevel = featureLevel;
         this.clock = clock;
+        this.nanoTime = nanoTime;
         this.thread = threads.newThread(this::run);
         thread.setName("takhin-propose-" + group);
         thread.start();
@@ -183,7 +187,7 @@ public final class Proposer implements AutoCloseable {
                 try {
                     if (gatherBytes == 0) {
                         changed.awaitUninterruptibly();
-                    } else if (changed.awaitNanos(gatherUntilNanos - System.nanoTime()) <= 0) {
+                    } else if (changed.awaitNanos(gatherUntilNanos - nanoTime.getAsLong()) <= 0) {
                         gatherBytes = 0;
                     }
                 } catch (InterruptedException e) {
@@ -277,7 +281,7 @@ public final class Proposer implements AutoCloseable {
 
     private void submit(List<Pending> batch) {
         var first = batch.getFirst();
-        long startNanos = System.nanoTime();
+        long startNanos = nanoTime.getAsLong();
         var submitted = first.isLarge()
                 ? inParts.apply(AppendEntry.withoutCopy(clock.millis(), first.item()))
                 : submitter.submit(new AppendEntry(
@@ -288,7 +292,7 @@ public final class Proposer implements AutoCloseable {
             if (first.isLarge()) {
                 release(first.partition);
             } else {
-                entryAnswered(batch.stream().mapToInt(Pending::bytes).sum(), System.nanoTime() - startNanos);
+                entryAnswered(batch.stream().mapToInt(Pending::bytes).sum(), nanoTime.getAsLong() - startNanos);
             }
             if (failure == null) {
                 answer(batch, outcome.map(reply -> AppendReply.read(ByteBuffer.wrap(reply), batch.size())));
@@ -305,7 +309,7 @@ public final class Proposer implements AutoCloseable {
             if (inFlight == 0 && bytes >= GATHER_AFTER_BYTES) {
                 // A little less than was answered, because the sizes of batches vary.
                 gatherBytes = Math.min(ENTRY_BYTES / 2, queuedBytes + bytes - bytes / 8);
-                gatherUntilNanos = System.nanoTime() + Math.min(tookNanos, GATHER_NANOS_MAX);
+                gatherUntilNanos = nanoTime.getAsLong() + Math.min(tookNanos, GATHER_NANOS_MAX);
                 changed.signal();
             }
             signalDue();

@@ -42,6 +42,7 @@ public class ProposerBenchmark extends PathBenchmark {
                 () -> false,
                 () -> FeatureLevel.NEWEST,
                 Clock.systemUTC(),
+                System::nanoTime,
                 Thread.ofPlatform().daemon().factory());
     }
 

@@ -82,6 +82,7 @@ class ProposerTest {
             elected::get,
             () -> FeatureLevel.NEWEST,
             Clock.systemUTC(),
+            System::nanoTime,
             Thread.ofPlatform().daemon().factory());
 
     @AfterEach
