@@ -231,6 +231,7 @@ class ReplicaRecoveryTest {
         // When
         node.store.close();
         nodes.remove(node);
+        Files.deleteIfExists(directory.resolve("a/.clean"));
         var restarted = new Node("a", node.snapshot);
 
         // Then: the records after the snapshot may be removed, because the Raft log has them
