@@ -188,6 +188,26 @@ class LogDamageTest {
     }
 
     @Test
+    void refusesToStartWhenAnInterruptedCompactionEndsBeforeTheFlushedRecords() throws Exception {
+        // Given
+        store.log(topic).flush();
+        store.store().maintenance().checkpoint();
+        store.crash();
+        var segments = store.segments(topic);
+        Files.move(segments.getFirst().log(), Path.of(segments.getFirst().log() + ".swap"));
+        for (var later : segments.subList(1, segments.size())) {
+            Files.delete(later.log());
+        }
+
+        // When
+        var refusal = assertThrows(CorruptLogException.class, store::reopen);
+
+        // Then
+        assertTrue(refusal.getMessage().contains("the log ends there"), refusal.getMessage());
+        store.stop();
+    }
+
+    @Test
     void refusesToStartWhenTheEndIsMissingAfterACleanShutdown() throws Exception {
         // Given
         store.stop();

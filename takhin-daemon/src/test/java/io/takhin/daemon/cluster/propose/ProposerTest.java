@@ -75,6 +75,11 @@ class ProposerTest {
 
     private final HeldSubmitter submitter = new HeldSubmitter();
     private final AtomicBoolean elected = new AtomicBoolean();
+    private final Thread testThread = Thread.currentThread();
+
+    /** How far the clock is behind for the proposer's own thread, which makes its waits longer. */
+    private volatile long behindNanos;
+
     private final Proposer proposer = new Proposer(
             "test",
             submitter,
@@ -82,8 +87,12 @@ class ProposerTest {
             elected::get,
             () -> FeatureLevel.NEWEST,
             Clock.systemUTC(),
-            System::nanoTime,
+            this::nanoTime,
             Thread.ofPlatform().daemon().factory());
+
+    private long nanoTime() {
+        return System.nanoTime() - (Thread.currentThread().equals(testThread) ? 0 : behindNanos);
+    }
 
     @AfterEach
     void end() {
@@ -165,6 +174,22 @@ class ProposerTest {
         var _ = append(200 << 10);
         assertNull(submitter.entries.poll(100, TimeUnit.MILLISECONDS));
         var _ = append(100 << 10);
+        // Then
+        assertEquals(2, submitter.next().items());
+    }
+
+    @Test
+    void afterALargeEntryTheNextWaitsUntilItsProducersHaveSentAsMuchAgain() throws Exception {
+        // Given
+        behindNanos = TimeUnit.MINUTES.toNanos(1);
+        var _ = append(100 << 10);
+        submitter.next().applied();
+
+        // When
+        var _ = append(50 << 10);
+        assertNull(submitter.entries.poll(100, TimeUnit.MILLISECONDS));
+        var _ = append(50 << 10);
+
         // Then
         assertEquals(2, submitter.next().items());
     }

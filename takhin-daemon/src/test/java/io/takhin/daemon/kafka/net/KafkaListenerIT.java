@@ -445,6 +445,31 @@ class KafkaListenerIT {
     }
 
     @Test
+    void closesAConnectionThatWaitsTooLongForTheMemoryOfAResponse() throws Exception {
+        // Given two requests that hold all memory
+        listen(limits(4, Duration.ofSeconds(1), 100), List.of(new LargeResponses()));
+        var request = new ListGroupsRequest.Builder(new ListGroupsRequestData()).build((short) 4);
+        try (var first = new RawClient(listener.port());
+                var second = new RawClient(listener.port())) {
+            first.send(request, 1);
+            second.send(request, 2);
+            var held = List.of(next(waiting), next(waiting));
+
+            // When
+            try (var third = new RawClient(listener.port())) {
+                third.send(request, 3);
+
+                // Then
+                awaitOneClosed(List.of(third));
+            }
+            held.forEach(each -> each.complete(Reply.of(new ListGroupsResponse(new ListGroupsResponseData()))));
+            assertEquals(1, first.receive().getInt());
+            assertEquals(2, second.receive().getInt());
+            awaitAllMemoryFree();
+        }
+    }
+
+    @Test
     void answersARequestAlthoughLaterOnesOfItsConnectionUseAllMemory() throws Exception {
         // Given requests of 600 KB each that wait for an earlier one
         listen(
