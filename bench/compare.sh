@@ -8,7 +8,7 @@
 #        zstd                    large-1k, compressed
 #        synced-1k               large-1k, but Kafka also flushes each batch (flush.messages=1)
 #        transactions            large-1k with a commit every 100 ms, by Kafka's load tool, whose own start counts
-#        consume                 reads records of 1 KiB from the start
+#        consume consume-one     reads records of 1 KiB from the start; the same from one partition, and so over one connection on both sides
 #        fan-out                 large-1k while three consumers read at the end of the log
 #        ack ack-synced          one record at a time: median and 99th percentile until it is acknowledged; Kafka flushes or not
 #        rate rate-synced        the same at 1000 records per second
@@ -37,7 +37,7 @@ while getopts r:m:p:n:b: option; do
   esac
 done
 shift $((OPTIND - 1))
-all=(large-1k large-100 default-1k default-100 producers zstd synced-1k transactions consume fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
+all=(large-1k large-100 default-1k default-100 producers zstd synced-1k transactions consume consume-one fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
 cases=("$@")
 ((${#cases[@]})) || cases=("${all[@]}")
 for case in "${cases[@]}"; do [[ " ${all[*]} " == *" $case "* ]] || die "unknown case $case"; done
@@ -143,7 +143,7 @@ measure() {
     idle) share_of_core "$1" sleep 10 ;;
     transactions) produce "$1" "$2" 1024 "$mib" batch.size=65536 linger.ms=5 --transaction-duration-ms 100 | awk '{print $2, $1, $4}' ;;
     producers) timed "$1" write_quarters "$1" "$2" ;;
-    consume) timed "$1" read_from "$1" "$2" beginning ;;
+    consume*) timed "$1" read_from "$1" "$2" beginning ;;
     fan-out)
       for _ in 1 2 3; do
         read_from "$1" "$2" end &
@@ -190,6 +190,7 @@ summarise() {
 compare() {
   local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB' side flush round half_rate
   [[ $case != ack* && $case != rate* ]] || partitions=1 heads='p50_us p99_us'
+  [[ $case != consume-one ]] || partitions=1
   [[ $case != end-to-end ]] || heads='p50_us p99_us'
   [[ $case != trickle && $case != idle ]] || partitions=10 heads='CPU_%'
   ((${#takhin_pids[@]})) || start_both
@@ -198,7 +199,7 @@ compare() {
     flush=''
     [[ $case != *synced* || $side != kafka ]] || flush=flush.messages=1
     topics $side --create --topic "$case" --partitions "$partitions" --replication-factor 3 ${flush:+--config $flush}
-    [[ $case != consume ]] || write $side "$case"
+    [[ $case != consume* ]] || write $side "$case"
   done
   if [[ $case == end-to-end ]]; then
     for side in kafka takhin; do write $side "$case"; done
@@ -206,15 +207,16 @@ compare() {
     row '' '' "$half_rate records per second"
   fi
   warm_up "$case"
+  : >"$bench_dir/ratios"
   for ((round = 1; round <= rounds; round++)); do
     for side in kafka takhin; do
       measure $side "$case" >"$bench_dir/$side"
       row '' $side "$(<"$bench_dir/$side")"
     done
     paste -d ' ' "$bench_dir/takhin" "$bench_dir/kafka" |
-      awk '{for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / $(i + NF / 2), i < NF / 2 ? " " : "\n"}' >>"$bench_dir/ratios-$case"
+      awk '{for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / $(i + NF / 2), i < NF / 2 ? " " : "\n"}' >>"$bench_dir/ratios"
   done
-  row '' ratio "$(summarise "$bench_dir/ratios-$case")"
+  row '' ratio "$(summarise "$bench_dir/ratios")"
   for side in kafka takhin; do topics $side --delete --topic "$case"; done
 }
 

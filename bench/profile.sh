@@ -2,7 +2,7 @@
 # Measures the cost of records on each of three nodes at maximum throughput.
 #   profile.sh [-m MIB] [-s BYTES]      default: 600 MiB of 1 KiB records, after a warm-up of the same size; batches of 64 KiB, 6 partitions
 # Prints for each node: CPU per MB; bytes of objects allocated per record; bytes copied to and from the kernel, files and sockets, per byte
-# of records; syncs and Raft entries per second. Then prints bytes on disk per byte and replica.
+# of records; syncs and Raft entries per second. Then prints bytes on disk per byte and replica. Needs jq.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -35,7 +35,7 @@ load
 declare -a cpu copied entries
 for id in 1 2 3; do
   jcmd "${takhin_pids[id]}" JFR.start name=profile settings=none +jdk.FileForce#enabled=true +jdk.FileForce#threshold=0ms \
-    +jdk.ObjectAllocationSample#enabled=true +jdk.ObjectAllocationSample#throttle=300/s
+    +jdk.ThreadAllocationStatistics#enabled=true +jdk.ThreadAllocationStatistics#period=everyChunk
   cpu[id]=$(cpu_ms "${takhin_pids[id]}") copied[id]=$(copied "${takhin_pids[id]}") entries[id]=$(applied $id)
 done
 on_disk=$(written) start=$(now_ms)
@@ -48,7 +48,9 @@ for id in 1 2 3; do
   cpu[id]=$(($(cpu_ms "$pid") - cpu[id])) copied[id]=$(($(copied "$pid") - copied[id])) entries[id]=$(($(applied $id) - entries[id]))
   jcmd "$pid" JFR.stop name=profile filename="$bench_dir/$id.jfr"
   syncs=$("${java%/java}/jfr" summary "$bench_dir/$id.jfr" | awk '$1 == "jdk.FileForce" {print $2}')
-  allocated=$("${java%/java}/jfr" print --json --events ObjectAllocationSample "$bench_dir/$id.jfr" | awk -F'[:,]' '/"weight"/ {sum += $2} END {printf "%.0f", sum}')
+  # Each thread reports its total at the start and at the end of the recording. Sampled allocations would include the warm-up.
+  allocated=$("${java%/java}/jfr" print --json --events ThreadAllocationStatistics "$bench_dir/$id.jfr" |
+    jq '[.recording.events[].values] | group_by(.thread.javaThreadId) | map(map(.allocated) | max - min) | add')
   awk -v node="$id $([[ $id == "$leader" ]] && echo leader || echo follower)" -v cpu="${cpu[id]}" -v mib="$mib" -v allocated="$allocated" -v records="$records" \
     -v copied="${copied[id]}" -v bytes="$bytes" -v syncs="$syncs" -v entries="${entries[id]}" -v ms="$ms" 'BEGIN {
       printf "%-10s %9.1f %12d %12.2f %8d %10d\n", node, cpu / mib, allocated / records, copied / bytes, syncs * 1000 / ms, entries * 1000 / ms }'
