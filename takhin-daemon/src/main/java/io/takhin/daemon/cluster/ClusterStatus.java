@@ -126,11 +126,15 @@ record ClusterStatus(
                         new NodeCondition.Problem(problem.code(), "node " + member.nodeId() + ": " + problem.text()));
             }
         }
-        groups.image()
-                .control()
-                .placed()
-                .forEach(placement ->
-                        lostMajority(placement).or(() -> shortage(placement)).ifPresent(problems::add));
+        // Outdated placements would lead to the advice to recover data groups that are intact.
+        if (!catchUp.lagging().contains(groups.metadata().name())) {
+            groups.image()
+                    .control()
+                    .placed()
+                    .forEach(placement -> lostMajority(placement)
+                            .or(() -> shortage(placement))
+                            .ifPresent(problems::add));
+        }
         return problems;
     }
 

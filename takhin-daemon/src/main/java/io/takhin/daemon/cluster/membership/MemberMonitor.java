@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 public final class MemberMonitor {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+    private static final Duration RETURN_TIMEOUT = Duration.ofMillis(250);
 
     private final RaftReplica group;
     private final Peers peers;
@@ -107,12 +108,15 @@ public final class MemberMonitor {
 
     /**
      * Requests the status of the members that count as reachable. Completes when each has answered or no longer counts
-     * as reachable, so that a node that has just crashed or hangs is not reported as alive. Never fails.
+     * as reachable, so that a node that has just crashed or hangs is not reported as alive. Members whose port was
+     * closed are asked too, briefly, because they may have just started. Never fails.
      */
     public CompletableFuture<Void> confirm() {
         var answers = group.members().stream()
-                .filter(peer -> !isThisNode(peer.id()) && alive(peer.id()))
-                .map(this::requestTwice)
+                .filter(peer -> !isThisNode(peer.id()) && (alive(peer.id()) || isPortClosed(peer.id())))
+                .map(peer -> alive(peer.id())
+                        ? requestTwice(peer)
+                        : time.completeOnTimeout(request(peer, Duration.ZERO).thenRun(() -> {}), null, RETURN_TIMEOUT))
                 .toArray(CompletableFuture[]::new);
         return time.completeOnTimeout(
                 CompletableFuture.allOf(answers).exceptionally(_ -> null), null, Duration.ofNanos(aliveNanos));

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +78,27 @@ class MemberMonitorTest {
             // Then: it counts as unreachable without a timeout
             assertFalse(watch.alive(2));
             assertTrue(watch.alive(1));
+        });
+    }
+
+    @Test
+    void asksANodeWhosePortWasClosedWhetherItHasReturned() throws IOException {
+        int otherPort = FreePorts.next();
+        withMonitor(otherPort, Duration.ofHours(1), watch -> {
+            // Given
+            watch.refresh(Duration.ofSeconds(30));
+
+            assertDoesNotThrow(() -> {
+                try (var returned = new ServerSocket(otherPort, 10, InetAddress.getLoopbackAddress())) {
+                    returned.setSoTimeout(30_000);
+
+                    // When
+                    watch.confirm().get(30, TimeUnit.SECONDS);
+
+                    // Then
+                    returned.accept().close();
+                }
+            });
         });
     }
 
