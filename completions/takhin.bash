@@ -121,7 +121,7 @@ _takhin_options() {
     'recover group') REPLY='--allow-empty --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover inspect') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover force') REPLY='--data-dir --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
-    'recover rejoin') REPLY='--data-dir --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'recover rejoin') REPLY='--data-dir --force --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'context add') REPLY='--bootstrap --protected --use --replace --ca --token-file --token-command --issuer --client-id --client-secret-file --scope --audience --issuer-ca --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'context use') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'context list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;

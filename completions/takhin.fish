@@ -1441,6 +1441,7 @@ function __takhin_options
         case 'recover rejoin'
             printf '%s\t%s\n' \
                 '--data-dir' 'the data directory of the surviving node' \
+                '--force' 'also if the node has newer metadata than the recovered cluster' \
                 '--dry-run' 'check the request without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \

@@ -1655,6 +1655,7 @@ _takhin_options() {
     ('recover rejoin')
       reply=(
         '--data-dir:the data directory of the surviving node'
+        '--force:also if the node has newer metadata than the recovered cluster'
         '--dry-run:check the request without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

@@ -10,4 +10,9 @@ public record LogPosition(long term, long index) {
 
     /** Before the first entry. */
     public static final LogPosition START = new LogPosition(0, -1);
+
+    /** Whether a log that ends here is more up-to-date, as defined for elections (Raft §5.4.1). */
+    public boolean isAheadOf(LogPosition other) {
+        return term != other.term ? term > other.term : index > other.index;
+    }
 }

@@ -2,6 +2,7 @@ package io.takhin.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
@@ -36,6 +37,7 @@ class DistributedClusterIT {
     private static final List<String> NUMBERS =
             IntStream.range(0, RECORDS).mapToObj(String::valueOf).sorted().toList();
     private static final Pattern LOST = Pattern.compile("takhin recover group (data-\\d+)");
+    private static final Pattern LEADER = Pattern.compile("\"leader\": \"(\\d+)\"");
 
     @TempDir
     private Path directory;
@@ -63,6 +65,39 @@ class DistributedClusterIT {
             savesEverything(backup);
             recoversWithoutHalfOfItsNodes();
         }
+    }
+
+    @Test
+    void refusesASurvivorWithNewerMetadataThanTheRecoveredNode() throws Exception {
+        try (daemons) {
+            // Given
+            daemons.startVoters(directory, 1, 2, 3, 4);
+            run(1, "topic", "create", "early", "-p", "12");
+            awaitDistributed(1);
+            daemons.kill(1);
+            run(2, "topic", "create", "late", "--timeout", "1m");
+            IntStream.rangeClosed(2, 4).forEach(daemons::kill);
+            force(1);
+            daemons.startRestored(1, data(1));
+
+            // When
+            var cli = daemons.cli(1);
+            var refused = cli.run("recover", "rejoin", "--data-dir", data(2).toString());
+
+            // Then
+            assertEquals(ExitCode.REFUSED, refused);
+            assertTrue(cli.err().contains("node 2 has newer metadata"), cli::err);
+            assertFalse(Files.exists(data(2).resolve("before-recovery-1")));
+            run(1, "recover", "rejoin", "--data-dir", data(2).toString(), "--force");
+            assertTrue(Files.exists(data(2).resolve("before-recovery-1")));
+        }
+    }
+
+    private String force(int node) throws IOException {
+        var cluster = Pattern.compile("\"clusterId\" ?: ?\"([^\"]+)\"")
+                .matcher(Files.readString(data(node).resolve("node.json")));
+        assertTrue(cluster.find());
+        return run(1, "recover", "force", "--data-dir", data(node).toString(), "--confirm-cluster=" + cluster.group(1));
     }
 
     private void answersAtEveryNode() {
@@ -144,18 +179,15 @@ class DistributedClusterIT {
 
     private void recoversWithoutHalfOfItsNodes() throws IOException {
         // Given
+        var surviving = recordsOnNodes1And2();
         IntStream.rangeClosed(1, 4).forEach(daemons::kill);
         var early = daemons.cli(1).run("recover", "rejoin", "--data-dir", data(2).toString());
         int best = Integer.parseInt(run(1, "recover", "inspect", data(1).toString(), data(2).toString(), "-o", "name")
                 .strip());
         int other = 3 - best;
-        var cluster = Pattern.compile("\"clusterId\" ?: ?\"([^\"]+)\"")
-                .matcher(Files.readString(data(best).resolve("node.json")));
-        assertTrue(cluster.find());
 
         // When
-        var forced = run(
-                1, "recover", "force", "--data-dir", data(best).toString(), "--confirm-cluster=" + cluster.group(1));
+        var forced = force(best);
         daemons.startRestored(best, data(best));
         run(1, "recover", "rejoin", "--data-dir", data(other).toString());
         daemons.startNewcomer(other, data(other));
@@ -164,10 +196,8 @@ class DistributedClusterIT {
         var replacement = daemons.cli(best);
         assertEquals(ExitCode.REFUSED, replacement.run("add-voter", "3", daemons.raft(3)), replacement::err);
         assertTrue(replacement.err().contains("a former node 3 still counts as a replica"), replacement::err);
-        var lost = LOST.matcher(output(best, "health", "-o", "json"))
-                .results()
-                .map(found -> found.group(1))
-                .toList();
+        var health = output(best, "health", "-o", "json");
+        var lost = LOST.matcher(health).results().map(found -> found.group(1)).toList();
         var refused = lost.stream()
                 .filter(group ->
                         daemons.cli(best).run("recover", "group", group, "--yes", "--timeout", "1m") != ExitCode.OK)
@@ -181,12 +211,27 @@ class DistributedClusterIT {
         // Then: only the single replicas of the lost nodes are gone
         assertEquals(ExitCode.REFUSED, early);
         assertTrue(forced.contains("takhin recover rejoin"), forced);
-        assertEquals(2, refused.size(), () -> refused + " of " + lost);
+        assertFalse(refused.isEmpty(), health);
         assertEquals(NUMBERS, consumed(other, "orders"));
-        int left = consumed(best, "single").size();
-        assertTrue(left > RECORDS / 3 && left < 2 * RECORDS / 3, left + " records");
+        assertFalse(surviving.isEmpty());
+        assertEquals(surviving, consumed(best, "single"));
         assertTrue(run(best, "group", "lag", "readers", "-o", "json").contains("\"lag\": 0"));
         run(best, "cluster", "verify");
+    }
+
+    /** The planner balances all replicas together, so a node need not have exactly one partition of this topic. */
+    private List<String> recordsOnNodes1And2() {
+        var leaders = LEADER.matcher(run(1, "topic", "describe", "single", "-o", "json"))
+                .results()
+                .map(found -> Integer.parseInt(found.group(1)))
+                .toList();
+        assertEquals(4, leaders.size());
+        return IntStream.range(0, 4)
+                .filter(number -> leaders.get(number) <= 2)
+                .mapToObj(number -> run(1, "consume", "single", "--partition", "" + number, "--to", "end"))
+                .flatMap(String::lines)
+                .sorted()
+                .toList();
     }
 
     private Path data(int id) {

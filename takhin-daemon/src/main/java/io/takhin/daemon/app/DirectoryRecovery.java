@@ -7,6 +7,7 @@ import io.takhin.daemon.cluster.recover.OfflineRaftGroup;
 import io.takhin.daemon.cluster.recover.RunningNodes;
 import io.takhin.daemon.cluster.recover.SurvivingDirectories;
 import io.takhin.daemon.security.NodeCertificates;
+import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Inspects and recovers the directories of stopped nodes after a cluster has permanently lost its quorum. */
 public final class DirectoryRecovery {
@@ -166,11 +168,12 @@ public final class DirectoryRecovery {
      * Prepares a stopped node to be added, with its replicas, to the cluster that another node continues after
      * {@link #force}. First copies its Raft logs to a backup directory, which is returned.
      *
+     * @param force whether to accept that the node has changes of the metadata that the recovery has lost
      * @param dryRun whether to check the request without changing anything
-     * @throws TakhinException as for {@link #inspect}, and with REFUSED if every node had all data, or no running node
-     *     continues the cluster
+     * @throws TakhinException as for {@link #inspect}, and with REFUSED if every node had all data, no running node
+     *     continues the cluster, or this node has such changes
      */
-    public static Path rejoin(Path path, boolean dryRun) throws IOException {
+    public static Path rejoin(Path path, boolean force, boolean dryRun) throws IOException {
         DaemonLog.hold();
         DirectoryOwner.require(path, "recover rejoin");
         try (var directory = take(path)) {
@@ -183,14 +186,37 @@ public final class DirectoryRecovery {
 
             // After an interrupted run, the directory no longer names any members to contact.
             boolean interrupted = node.groups().getFirst().voters().isEmpty() && Files.exists(node.backup());
-            if (!interrupted && !RunningNodes.continuesCluster(node, tls(directory.path()))) {
+            var running = RunningNodes.afterRecovery(node, tls(directory.path()));
+            if (!interrupted && running.isEmpty()) {
                 throw TakhinException.of(ErrorCode.REFUSED, "no running node continues this cluster after a recovery")
                         .withHint("run takhin recover force on the best survivor, and start it");
             }
+            var recoveredAt = running.stream()
+                    .flatMap(status -> Stream.ofNullable(status.recoveredAt()))
+                    .findFirst();
+            if (recoveredAt.isPresent() && !force) {
+                requireNoLaterChange(node, recoveredAt.get());
+            }
             if (!dryRun) {
-                node.rejoin();
+                node.rejoin(recoveredAt.orElse(null));
             }
             return node.backup();
+        }
+    }
+
+    /** The node's data groups may have carried out such a change, and would then contradict the recovered metadata. */
+    private static void requireNoLaterChange(OfflineNode node, LogPosition recoveredAt) throws IOException {
+        var last = node.lastChange();
+        if (last.isAheadOf(recoveredAt)) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "node " + node.identity().nodeId()
+                                    + " has newer metadata than the recovered cluster: entry "
+                                    + last.index() + " of term " + last.term() + ", but the recovery ended at entry "
+                                    + recoveredAt.index() + " of term " + recoveredAt.term())
+                    .withHint("keep a copy of this directory. With --force the node rejoins, but topics that were"
+                            + " created in between are deleted, and partitions that moved in between can lose"
+                            + " records or stay without a leader");
         }
     }
 

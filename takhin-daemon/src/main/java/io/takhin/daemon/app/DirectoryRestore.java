@@ -49,9 +49,6 @@ import java.util.stream.Stream;
  */
 public final class DirectoryRestore {
 
-    /** Number of producer ids to skip after the largest known one, because their producers may still be running. */
-    private static final int PRODUCER_IDS_SKIPPED = 10_000;
-
     private DirectoryRestore() {}
 
     /**
@@ -207,8 +204,8 @@ public final class DirectoryRestore {
             var replicas = new Replicas(store);
             var records = new RestoredRecords(input, image, replicas, store);
             bytes = records.fill(observer, progress);
-            image = image.with(
-                    List.of(new MetadataEvent.ProducerIdsAllocated(records.nextProducerId(), PRODUCER_IDS_SKIPPED)));
+            image = image.with(List.of(new MetadataEvent.ProducerIdsAllocated(
+                    records.nextProducerId(), MetadataMachine.PRODUCER_IDS_SKIPPED)));
             InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
             InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
         }

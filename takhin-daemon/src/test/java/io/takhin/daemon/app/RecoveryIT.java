@@ -12,11 +12,17 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.core.metadata.MetadataMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +73,7 @@ class RecoveryIT {
             var nothing =
                     assertThrows(TakhinException.class, () -> DirectoryRecovery.inspect(List.of(replaced, replaced)));
             var backup = DirectoryRecovery.force(cluster.data(2), false).backup();
+            var forced = DirectoryRecovery.inspect(List.of(cluster.data(2)));
             cluster.start(2);
             cluster.await("node 2 alone", () -> cluster.health(2).ready());
             cluster.start(1);
@@ -94,10 +101,23 @@ class RecoveryIT {
             assertTrue(Files.isDirectory(backup.resolve("raft")), backup.toString());
             assertEquals(1, members.members().size());
             assertEquals("late", late.name());
+            assertTrue(forced.nodes().getFirst().groups().getLast().term() > 10_000, "clients may know later terms");
+            assertTrue(newProducerId(cluster) >= MetadataMachine.PRODUCER_IDS_SKIPPED, "lost entries may have used it");
             assertTrue(verified.identical(), verified.toString());
             assertTrue(Files.isSymbolicLink(cluster.data(2).resolve("raft")));
         } finally {
             DurableFiles.deleteTree(volume);
+        }
+    }
+
+    private static long newProducerId(ClusterProcesses cluster) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.kafka(2));
+        var partition = new TopicPartition("after", 0);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var admin = Admin.create(settings)) {
+            producer.send(new ProducerRecord<>("after", 0, null, "x")).get();
+            var producers = admin.describeProducers(List.of(partition)).partitionResult(partition);
+            return producers.get().activeProducers().getFirst().producerId();
         }
     }
 

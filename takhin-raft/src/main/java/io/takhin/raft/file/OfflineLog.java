@@ -42,6 +42,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OfflineLog {
 
+    /**
+     * Lost members may have held elections that this log has not seen, and clients ignore a leader with a lower term
+     * than they know.
+     */
+    private static final int TERMS_SKIPPED = 10_000;
+
     private static final int CHECKSUM_BYTES = 4;
     private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf(RaftSettings.ENTRY_BYTES_MAX);
 
@@ -50,6 +56,7 @@ public final class OfflineLog {
     private long term;
     private @Nullable LogEntryProto configuration;
     private LogPosition last = LogPosition.START;
+    private LogPosition lastCommand = LogPosition.START;
     private long lastSegmentBytes;
 
     private OfflineLog(Path current, List<LogSegmentPath> segments) {
@@ -94,6 +101,8 @@ public final class OfflineLog {
             last = new LogPosition(entry.getTerm(), entry.getIndex());
             if (entry.hasConfigurationEntry()) {
                 configuration = entry;
+            } else if (entry.hasStateMachineLogEntry()) {
+                lastCommand = last;
             }
         });
     }
@@ -106,6 +115,15 @@ public final class OfflineLog {
     /** The position of the last entry, or of the newest snapshot if that is later. */
     public LogPosition end(Optional<LogPosition> snapshot) {
         return snapshot.filter(at -> at.index() > last.index()).orElse(last);
+    }
+
+    /**
+     * The position of the last entry for the state machine, unlike those that an election appends. It is that of the
+     * newest snapshot if the log does not show it.
+     */
+    public LogPosition lastCommand(Optional<LogPosition> snapshot) {
+        return snapshot.filter(at -> at.index() > last.index() || lastCommand.equals(LogPosition.START))
+                .orElse(lastCommand);
     }
 
     /** The voters in the newest configuration. */
@@ -132,7 +150,7 @@ public final class OfflineLog {
      */
     public void force(RaftMember voter, Optional<LogPosition> snapshot, List<ByteBuffer> commands) throws IOException {
         var end = end(snapshot);
-        long newTerm = Math.max(term, end.term()) + 1;
+        long newTerm = Math.max(term, end.term()) + TERMS_SKIPPED;
         var entries = new ArrayList<LogEntryProto>();
         var conf = LogEntryProto.newBuilder();
         conf.getConfigurationEntryBuilder().addPeers(RatisForms.peer(voter).getRaftPeerProto());

@@ -60,7 +60,8 @@ record OwnStatus(
                 ports.space().spareBytes(),
                 self.security(),
                 leaderless.isEmpty() ? null : leaderless,
-                offline.isEmpty() ? null : offline);
+                offline.isEmpty() ? null : offline,
+                registry.identity().recoveredAt());
     }
 
     /** The members that this node knows. */

@@ -7,6 +7,7 @@ import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
+import io.takhin.raft.LogPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  *     needs according to that replica; null if there is none, and from such nodes
  * @param offline the partitions whose replica on the node is offline, at most {@link #OFFLINE_MAX}; null if there is
  *     none, and from such nodes
+ * @param recoveredAt the last entry of the metadata log that the last forced recovery kept; null if the node had no
+ *     part in one
  */
 public record NodeStatus(
         int nodeId,
@@ -65,7 +68,8 @@ public record NodeStatus(
         @Nullable Long spareBytes,
         @Nullable Map<String, String> security,
         @Nullable Map<String, Voters> leaderless,
-        @Nullable List<PartitionId> offline) {
+        @Nullable List<PartitionId> offline,
+        @Nullable LogPosition recoveredAt) {
     /**
      * Maximum number of offline replicas in a status. With more, all replicas of their data groups count as offline.
      */
@@ -95,6 +99,7 @@ public record NodeStatus(
                 null,
                 null,
                 self.security(),
+                null,
                 null,
                 null);
     }

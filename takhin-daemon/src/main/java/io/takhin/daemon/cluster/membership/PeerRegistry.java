@@ -88,6 +88,11 @@ public final class PeerRegistry implements PeerGate {
         incomplete = newIncomplete;
     }
 
+    /** The identity in this node's directory. */
+    public NodeIdentity identity() {
+        return identity;
+    }
+
     /** Sets the handler for nodes without a certificate, which may want to join. */
     public void newcomers(PeerLink.Newcomers server) {
         newcomers = server;

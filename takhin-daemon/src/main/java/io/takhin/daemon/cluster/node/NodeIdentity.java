@@ -7,11 +7,13 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.port.IdSource;
+import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of the node that owns a data directory, stored in {@code node.json}.
@@ -24,6 +26,8 @@ import java.util.Optional;
  * @param incarnation a random id of the directory: a node that returns with another one has lost its data
  * @param stage the stage of becoming a member
  * @param recoveries the cluster's number of forced recoveries
+ * @param recoveredAt the last entry of the metadata log that the last forced recovery kept; null if this node had no
+ *     part in one
  * @param joinedIndex index of the last metadata log entry when the node was added, 0 for an initial voter
  * @param version the format of the file
  */
@@ -35,6 +39,7 @@ public record NodeIdentity(
         String incarnation,
         Stage stage,
         int recoveries,
+        @Nullable LogPosition recoveredAt,
         long joinedIndex,
         int version) {
 
@@ -69,6 +74,7 @@ public record NodeIdentity(
                 new IdSource().draw().toString(),
                 stage,
                 0,
+                null,
                 0,
                 VERSION);
     }
@@ -109,7 +115,16 @@ public record NodeIdentity(
     /** A copy at another stage. */
     public NodeIdentity at(Stage next) {
         return new NodeIdentity(
-                nodeId, clusterId, dataGroups, initialVoters, incarnation, next, recoveries, joinedIndex, VERSION);
+                nodeId,
+                clusterId,
+                dataGroups,
+                initialVoters,
+                incarnation,
+                next,
+                recoveries,
+                recoveredAt,
+                joinedIndex,
+                VERSION);
     }
 
     /** A copy as a member of a cluster whose id the initial voters have agreed on. */
@@ -122,6 +137,7 @@ public record NodeIdentity(
                 incarnation,
                 Stage.MEMBER,
                 recoveries,
+                recoveredAt,
                 joinedIndex,
                 VERSION);
     }
@@ -132,13 +148,22 @@ public record NodeIdentity(
      */
     public NodeIdentity joined(int forcedRecoveries, long index) {
         return new NodeIdentity(
-                nodeId, clusterId, dataGroups, initialVoters, incarnation, stage, forcedRecoveries, index, VERSION);
+                nodeId,
+                clusterId,
+                dataGroups,
+                initialVoters,
+                incarnation,
+                stage,
+                forcedRecoveries,
+                recoveredAt,
+                index,
+                VERSION);
     }
 
     /** A copy after another forced recovery, with itself as the only voter, or with none if it is added later. */
-    public NodeIdentity recovered(List<String> voters) {
+    public NodeIdentity recovered(List<String> voters, @Nullable LogPosition at) {
         return new NodeIdentity(
-                nodeId, clusterId, dataGroups, voters, incarnation, stage, recoveries + 1, joinedIndex, VERSION);
+                nodeId, clusterId, dataGroups, voters, incarnation, stage, recoveries + 1, at, joinedIndex, VERSION);
     }
 
     private boolean isSame(NodeIdentity other) {

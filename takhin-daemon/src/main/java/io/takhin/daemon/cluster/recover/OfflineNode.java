@@ -11,6 +11,7 @@ import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stopped node's directory, which the caller has locked.
@@ -118,7 +120,8 @@ public final class OfflineNode {
         boolean placed = isPlaced();
         backUp();
         var ids = ids(identity);
-        var recovered = identity.recovered(List.of(self.id() + "@" + self.address()));
+        var recovered = identity.recovered(
+                List.of(self.id() + "@" + self.address()), log(ids.metadata()).end(snapshot(RaftGroupIds.METADATA)));
         for (var id : ids.all().toList()) {
             // Otherwise already done by an interrupted recovery.
             if (Files.exists(directory(id))) {
@@ -134,21 +137,27 @@ public final class OfflineNode {
     }
 
     /**
-     * Ends a membership change in progress, since its nodes are gone, and stops balancing until the other survivors are
-     * back.
+     * Ends a membership change in progress, since its nodes are gone, skips producer ids, and stops balancing until the
+     * other survivors are back.
      */
     private static List<ByteBuffer> commands(boolean placed) {
-        var abandon = MetadataGroup.toBytes(new MetadataCommand.AbandonChange());
-        return placed
-                ? List.of(abandon, MetadataGroup.toBytes(new MetadataCommand.Balance(false, List.of())))
-                : List.of(abandon);
+        var commands = new ArrayList<MetadataCommand>(List.of(new MetadataCommand.AbandonChange()));
+        for (int n = 0; n < MetadataMachine.PRODUCER_IDS_SKIPPED; n += MetadataMachine.PRODUCER_IDS_MAX) {
+            commands.add(new MetadataCommand.AllocateProducerIds(MetadataMachine.PRODUCER_IDS_MAX));
+        }
+        if (placed) {
+            commands.add(new MetadataCommand.Balance(false, List.of()));
+        }
+        return commands.stream().map(MetadataGroup::toBytes).toList();
     }
 
     /**
      * Prepares this node to be added to the cluster that another node has recovered with {@link #force}. It keeps its
      * data groups, and will copy the metadata again. On disk on return.
+     *
+     * @param recoveredAt see {@link NodeIdentity#recoveredAt}
      */
-    public void rejoin() throws IOException {
+    public void rejoin(@Nullable LogPosition recoveredAt) throws IOException {
         backUp();
         var ids = ids(identity);
         HostedDataGroups.in(directory, identity.dataGroups()).write();
@@ -168,7 +177,12 @@ public final class OfflineNode {
         DurableFiles.deleteTree(directory(ids.metadata()));
         DurableFiles.syncDirectory(raft);
 
-        identity.recovered(List.of()).write(directory);
+        identity.recovered(List.of(), recoveredAt).write(directory);
+    }
+
+    /** The position of the last change in this node's metadata. */
+    public LogPosition lastChange() throws IOException {
+        return log(ids(identity).metadata()).lastCommand(snapshot(RaftGroupIds.METADATA));
     }
 
     /** The id of the metadata group after a forced recovery. */
@@ -193,7 +207,7 @@ public final class OfflineNode {
     /** The id of a group after the recovery. */
     private UUID next(UUID id) {
         var now = ids(identity);
-        var after = ids(identity.recovered(List.of()));
+        var after = ids(identity.recovered(List.of(), null));
         return id.equals(now.metadata()) ? after.metadata() : after.data(now.number(id));
     }
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.recover;
 
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import java.util.List;
 
@@ -37,7 +38,11 @@ public record OfflineRaftGroup(
 
     /** Whether its log is more up-to-date, as defined for elections (Raft §5.4.1). */
     public boolean isAheadOf(OfflineRaftGroup other) {
-        return lastTerm != other.lastTerm ? lastTerm > other.lastTerm : lastIndex > other.lastIndex;
+        return end().isAheadOf(other.end());
+    }
+
+    private LogPosition end() {
+        return new LogPosition(lastTerm, lastIndex);
     }
 
     /** Whether it should survive instead of the other one: its log is ahead, or equal and it lacks fewer partitions. */

@@ -1,7 +1,9 @@
 package io.takhin.daemon.cluster.recover;
 
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.raft.peer.PeerGate;
 import io.takhin.raft.peer.PeerIdentity;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -53,17 +56,22 @@ public record RunningNodes(List<PeerIdentity> nodes) {
         return new RunningNodes(answers);
     }
 
-    /** Whether a member of a stopped node's cluster runs after a forced recovery that this node had no part in. */
-    public static boolean continuesCluster(OfflineNode node, NodeTls tls) throws IOException {
+    /** The statuses of a stopped node's peers that run after a forced recovery that this node had no part in. */
+    public static List<NodeStatus> afterRecovery(OfflineNode node, NodeTls tls) throws IOException {
         try (var peers =
                 new Peers(PeerGate.open(PeerIdentity.joining(node.identity().nodeId(), ""), tls))) {
             var members = node.groups().getFirst();
             var answers = Stream.concat(members.voters().stream(), members.learners().stream())
                     .map(peer -> peers.query(node.nextMetadata(), peer, new ReplicaQuery.Status())
-                            .handle((_, failure) -> failure == null)
-                            .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                            .thenApply(json ->
+                                    Optional.of(RecordJson.read(json, NodeStatus.class, RecordJson.Unknown.IGNORE)))
+                            .exceptionally(_ -> Optional.empty())
+                            .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                     .toList();
-            return answers.stream().anyMatch(CompletableFuture::join);
+            return answers.stream()
+                    .map(CompletableFuture::join)
+                    .flatMap(Optional::stream)
+                    .toList();
         }
     }
 

@@ -66,6 +66,12 @@ public final class MetadataMachine {
     @Limit(of = "Producer ids in one request", value = "refused as invalid")
     public static final int PRODUCER_IDS_MAX = 1_000_000;
 
+    /**
+     * The number of producer ids that a recovery or a restore skips. Lost entries may have allocated them to producers
+     * that still run, whose batches would count as duplicates of a new producer with the same id.
+     */
+    public static final int PRODUCER_IDS_SKIPPED = 100 * PRODUCER_IDS_MAX;
+
     /** Maximum total length of a topic's configs, names and values, which limits the size of entries in stores. */
     @Limit(of = "Names and values of the configs of a topic together", value = "refused with INVALID_CONFIG")
     public static final int CONFIG_BYTES_MAX = 48 << 10;

@@ -49,6 +49,7 @@ class FormerMembersTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

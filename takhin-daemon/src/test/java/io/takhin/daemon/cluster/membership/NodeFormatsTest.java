@@ -40,7 +40,7 @@ class NodeFormatsTest {
     private static final TopicId TOPIC = new TopicId(1, 2);
 
     private static final List<Record> SAMPLES = List.of(
-            new NodeIdentity(3, "c", 2, List.of("1@a:1", "3@b:1"), "i", NodeIdentity.Stage.FORMED, 1, 5, 1),
+            new NodeIdentity(3, "c", 2, List.of("1@a:1", "3@b:1"), "i", NodeIdentity.Stage.FORMED, 1, null, 5, 1),
             new KnownIncarnations.Content(Map.of("1", "i"), Map.of("1", 5L)),
             new RemovedMark(3, "c", 9, true, false),
             new PeerIdentity("c", 3, "i", 5, "s", "b:1", Map.of("data-0", 7L), null),
@@ -63,6 +63,7 @@ class NodeFormatsTest {
                     new NodeStatus.Levels(1, 2),
                     Map.of("internal", "b:4"),
                     "r",
+                    null,
                     null,
                     null,
                     null,

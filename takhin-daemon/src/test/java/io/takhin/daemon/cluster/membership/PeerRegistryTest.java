@@ -37,7 +37,7 @@ class PeerRegistryTest {
     private PeerRegistry registry() {
         var options = new RaftOptions(
                 1, ADDRESS, ADDRESS, CLUSTER, 1, Map.of(), directory, 3, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
-        var identity = new NodeIdentity(1, CLUSTER, 1, List.of(), "first", NodeIdentity.Stage.FORMED, 0, 0, 1);
+        var identity = new NodeIdentity(1, CLUSTER, 1, List.of(), "first", NodeIdentity.Stage.FORMED, 0, null, 0, 1);
         return new PeerRegistry(
                 identity, options, new KnownIncarnations(directory, List.of(), 1), InstantSource.system());
     }
@@ -214,6 +214,7 @@ class PeerRegistryTest {
                 List.of(),
                 null,
                 NodeStatus.Levels.OWN,
+                null,
                 null,
                 null,
                 null,
