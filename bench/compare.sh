@@ -220,11 +220,11 @@ compare() {
   for side in kafka takhin; do topics $side --delete --topic "$case"; done
 }
 
-# Three writers stand for three nodes. Each writes every byte twice: synced in entries of 256 KiB, and without a sync.
+# Three writers stand for three nodes. Each writes every byte twice: synced in entries of 256 KiB over old content, and to a new file without a sync.
 write_like_nodes() {
   local id writers=()
   for id in 1 2 3; do
-    dd if="$bench_dir/1k" of="$bench_dir/raft-log$id" bs=256K oflag=dsync status=none &
+    dd if="$bench_dir/1k" of="$bench_dir/raft-log$id" bs=256K oflag=dsync conv=notrunc status=none &
     writers+=($!)
     dd if="$bench_dir/1k" of="$bench_dir/partition-log$id" bs=64K status=none &
     writers+=($!)
@@ -237,6 +237,8 @@ limits() {
   row limits '' MB/s
   # librdkafka has a broker for tests, which runs in the client's process.
   sink=$(timed none write sink large-1k -X test.mock.num.brokers=3 2>/dev/null | cut -d ' ' -f 2)
+  write_like_nodes
+  rm "$bench_dir"/partition-log?
   disk=$(timed none write_like_nodes | cut -d ' ' -f 2)
   row '' sink "$sink"
   row '' disk "$disk"
