@@ -6,15 +6,20 @@ import io.takhin.daemon.file.FileSystemSync;
 import io.takhin.daemon.storage.log.KafkaPartitionLog;
 import io.takhin.daemon.storage.log.LeaderEpochFile;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Flushes logs: a few one by one, many with a single sync of their file system. Thread-safe. */
 final class LogFlusher implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogFlusher.class);
 
     /**
      * Number of logs from which one sync of the file system is cheaper. Flushing a log takes three syncs, or four if it
@@ -86,13 +91,17 @@ final class LogFlusher implements AutoCloseable {
         completions.forEach(Runnable::run);
     }
 
-    /** Syncs these directories. */
+    /** Syncs these directories, except those that have been deleted, which may happen at any time. */
     void syncDirectories(List<Path> directories) throws IOException {
         if (syncsAll(directories.size())) {
             sync();
         } else {
             for (var each : directories) {
-                DurableFiles.syncDirectory(each);
+                try {
+                    DurableFiles.syncDirectory(each);
+                } catch (NoSuchFileException e) {
+                    LOG.atDebug().addKeyValue("directory", each).log("A deleted directory needs no sync");
+                }
             }
         }
     }

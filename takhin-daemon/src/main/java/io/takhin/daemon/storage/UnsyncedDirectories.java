@@ -1,7 +1,6 @@
 package io.takhin.daemon.storage;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +38,7 @@ final class UnsyncedDirectories {
         var taken = List.copyOf(directories);
         taken.forEach(directories::remove);
         try {
-            flusher.syncDirectories(taken.stream().filter(Files::exists).toList());
+            flusher.syncDirectories(taken);
         } catch (IOException e) {
             directories.addAll(taken);
             throw e;
