@@ -19,7 +19,8 @@
 # In each case both sides are warmed until three rounds in a row have lowered the cost of neither by more than 5 %: the CPU time per MB, or the median latency.
 # The load comes from kcat, which needs no warm-up. The page cache is filled first, as on a machine that has been running for a day.
 # takhin syncs to disk before it acknowledges, Kafka only in the cases noted above. Prints each side's first round, every warm round, and the median
-# and the range of the ratios takhin / Kafka. Needs kcat and about 40 GB of disk, to which no other process should write meanwhile.
+# and the range of the ratios takhin / Kafka, and how much CPU time the host withheld meanwhile: above a few per cent, latencies mean little.
+# Needs kcat and about 40 GB of disk, to which no other process should write meanwhile.
 set -euo pipefail
 shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -187,8 +188,11 @@ summarise() {
   done
 }
 
+# The time that the host of a virtual machine has withheld, as the mean of all processors.
+stolen_ms() { awk '/^cpu / { ticks = $9 } /^cpu[0-9]/ { processors++ } END { printf "%.0f", ticks * 10 / processors }' /proc/stat; }
+
 compare() {
-  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB' side flush round half_rate
+  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB' side flush round half_rate start stolen
   [[ $case != ack* && $case != rate* ]] || partitions=1 heads='p50_us p99_us'
   [[ $case != consume-one ]] || partitions=1
   [[ $case != end-to-end ]] || heads='p50_us p99_us'
@@ -208,6 +212,7 @@ compare() {
   fi
   warm_up "$case"
   : >"$bench_dir/ratios"
+  start=$(now_ms) stolen=$(stolen_ms)
   for ((round = 1; round <= rounds; round++)); do
     for side in kafka takhin; do
       measure $side "$case" >"$bench_dir/$side"
@@ -217,6 +222,7 @@ compare() {
       awk '{for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / $(i + NF / 2), i < NF / 2 ? " " : "\n"}' >>"$bench_dir/ratios"
   done
   row '' ratio "$(summarise "$bench_dir/ratios")"
+  row '' stolen "$((($(stolen_ms) - stolen) * 100 / ($(now_ms) - start))) % of the processors"
   for side in kafka takhin; do topics $side --delete --topic "$case"; done
 }
 
