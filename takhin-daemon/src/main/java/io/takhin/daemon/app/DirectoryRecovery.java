@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.recover.OfflineNode;
 import io.takhin.daemon.cluster.recover.OfflineRaftGroup;
 import io.takhin.daemon.cluster.recover.RunningNodes;
@@ -93,13 +94,8 @@ public final class DirectoryRecovery {
                 }
                 var node = held.get();
                 var identity = node.identity();
-                if (!nodes.isEmpty()
-                        && (!nodes.getFirst().clusterId().equals(identity.clusterId())
-                                || nodes.getFirst().recoveries() != identity.recoveries())) {
-                    throw TakhinException.of(
-                            ErrorCode.CONFLICT,
-                            path + " belongs to another cluster than "
-                                    + nodes.getFirst().directory());
+                if (!nodes.isEmpty()) {
+                    requireComparable(nodes.getFirst(), path, identity);
                 }
                 var found = node.groups();
                 // If the replicas are distributed, the other survivors keep their data groups, so their entries are not
@@ -116,6 +112,20 @@ public final class DirectoryRecovery {
         var survivors = new SurvivingDirectories(groups);
         var best = survivors.best();
         return new Survey(nodes, best, best.isPresent() ? survivors.lostWith(best.getAsInt()) : List.of(), empty);
+    }
+
+    private static void requireComparable(Node first, Path path, NodeIdentity identity) {
+        if (!first.clusterId().equals(identity.clusterId())) {
+            throw TakhinException.of(
+                    ErrorCode.CONFLICT, path + " belongs to another cluster than " + first.directory());
+        }
+        if (first.recoveries() != identity.recoveries()) {
+            boolean later = identity.recoveries() > first.recoveries();
+            throw TakhinException.of(
+                    ErrorCode.CONFLICT,
+                    (later ? path : first.directory()) + " has had a forced recovery that "
+                            + (later ? first.directory() : path) + " has not, so their logs can't be compared");
+        }
     }
 
     /** The node of a directory; empty if it has none, or an exception if {@code needed}. */
@@ -214,9 +224,10 @@ public final class DirectoryRecovery {
                                     + " has newer metadata than the recovered cluster: entry "
                                     + last.index() + " of term " + last.term() + ", but the recovery ended at entry "
                                     + recoveredAt.index() + " of term " + recoveredAt.term())
-                    .withHint("keep a copy of this directory. With --force the node rejoins, but topics that were"
-                            + " created in between are deleted, and partitions that moved in between can lose"
-                            + " records or stay without a leader");
+                    .withHint("undo the recovery and repeat it with this node, as the documentation of membership"
+                            + " describes. With --force the node rejoins, but topics that were created in between"
+                            + " are deleted, and partitions that moved in between can lose records or stay without"
+                            + " a leader");
         }
     }
 

@@ -74,6 +74,8 @@ class RecoveryIT {
                     assertThrows(TakhinException.class, () -> DirectoryRecovery.inspect(List.of(replaced, replaced)));
             var backup = DirectoryRecovery.force(cluster.data(2), false).backup();
             var forced = DirectoryRecovery.inspect(List.of(cluster.data(2)));
+            var mixed = assertThrows(
+                    TakhinException.class, () -> DirectoryRecovery.inspect(List.of(cluster.data(1), cluster.data(2))));
             cluster.start(2);
             cluster.await("node 2 alone", () -> cluster.health(2).ready());
             cluster.start(1);
@@ -94,6 +96,7 @@ class RecoveryIT {
             assertEquals(ErrorCode.NOT_FOUND, nothing.error().code());
             assertTrue(running.getMessage().contains("node 1 at"), running.getMessage());
             assertTrue(lastCopy.getMessage().contains("no other node"), lastCopy.getMessage());
+            assertTrue(mixed.getMessage().contains(cluster.data(2) + " has had a forced"), mixed.getMessage());
             assertEquals(List.of(replaced), survey.empty());
             assertEquals(2, survey.best().orElseThrow());
             assertEquals(
