@@ -60,9 +60,13 @@ class RaftBench {
                 say("commit_p50_us", latencies[latencies.length / 2] / 1000);
                 say("commit_p99_us", latencies[(int) (latencies.length * 0.99)] / 1000);
                 for (int i = 0; i < FIRST_TRANSFERS + TRANSFERS; i++) {
-                    say("transfer", leader(admin));
+                    int before = leader(admin);
+                    say("transfer", before);
                     System.in.read();
                     long gap = send(producer, topicRecord, rate, 4).longestGapMs();
+                    if (leader(admin) == before) {
+                        throw new IllegalStateException("node " + before + " is still the leader");
+                    }
                     say(i < FIRST_TRANSFERS ? "first_transfer_gap_ms" : "transfer_gap_ms", gap);
                 }
                 say("kill", leader(admin));
@@ -105,7 +109,7 @@ class RaftBench {
         }
         producer.flush();
         if (failed.get() > 0) {
-            say("failed", failed.get());
+            throw new IllegalStateException(failed.get() + " records were not acknowledged");
         }
         Arrays.sort(latencies);
         return new Sent(latencies, TimeUnit.NANOSECONDS.toMillis(gap.get()));

@@ -34,13 +34,11 @@ from_input() { "$@" <"$input"; }
 to_nowhere() { "$@" >/dev/null; }
 
 kafka_produce() {
-  kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic "$1" --num-records "$records" --record-size 1024 --throughput -1 \
-    --bootstrap-server "$takhin_bootstrap" --command-property acks=all batch.size=65536 linger.ms=5 2>>"$bench_dir/load.log" |
-    sed -n '$s/.*(\([0-9.]*\) MB.sec.*/\1/p'
+  load_tool "$takhin_bootstrap" "$1" "$records" 1024 acks=all batch.size=65536 linger.ms=5 | sed -n '$s/.*(\([0-9.]*\) MB.sec.*/\1/p'
 }
 kafka_consume() {
   kafka_class -Xmx512m org.apache.kafka.tools.ConsumerPerformance --bootstrap-server "$takhin_bootstrap" --topic "$1" --num-records "$records" \
-    --hide-header 2>>"$bench_dir/load.log" | awk -F', *' 'END {print $9}'
+    --hide-header 2>>"$bench_dir/load.log" | awk -F', *' -v records="$records" 'END {if ($5 < records) exit 1; print $9}'
 }
 
 printf '%-8s %14s %14s %14s %14s\n' run kafka_produce takhin_produce kafka_consume takhin_consume

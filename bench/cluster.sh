@@ -126,6 +126,16 @@ compile() {
   "${java%/java}/javac" -d "$bench_dir/classes" -cp "$kafka_lib/*" "$bench_root/bench/$1.java"
 }
 
+# load_tool BOOTSTRAP TOPIC RECORDS BYTES PROPERTY...: writes as fast as possible with Kafka's load tool, and prints its summary.
+# Fails unless all records were acknowledged, which the tool's exit code does not show.
+load_tool() {
+  local summary
+  summary=$(kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --bootstrap-server "$1" --topic "$2" --num-records "$3" --record-size "$4" \
+    --throughput -1 --command-property "${@:5}" 2>>"$bench_dir/load.log" | tail -n 1)
+  [[ $summary == "$3 records sent"* ]] || die "not all $3 records were acknowledged: ${summary:-$(tail -n 1 "$bench_dir/load.log")}"
+  echo "$summary"
+}
+
 # The functions below connect to the addresses in SIDE_bootstrap, and measure the processes in SIDE_pids.
 # produce SIDE TOPIC RECORD_BYTES MIB PROPERTY...: prints MB/s, CPU ms per MB, bytes written per byte and replica, resident MiB per node
 produce() {
@@ -134,8 +144,7 @@ produce() {
   shift 4
   local cpu written line
   written=$(written) cpu=$(cpu_of "${pids[@]}")
-  line=$(kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic "$topic" --num-records "$records" --record-size "$size" \
-    --throughput -1 --bootstrap-server "$bootstrap" --command-property acks=all "$@" 2>>"$bench_dir/load.log" | tail -n 1)
+  line=$(load_tool "$bootstrap" "$topic" "$records" "$size" acks=all "$@") || exit
   cpu=$(($(cpu_of "${pids[@]}") - cpu)) written=$(($(written) - written))
   awk -v line="$line" -v cpu="$cpu" -v written="$written" -v bytes=$((records * size)) -v resident="$(resident_of "${pids[@]}")" 'BEGIN {
     match(line, /\([0-9.]+ MB\/sec/)

@@ -80,8 +80,7 @@ throughput() {
   write "$1" "$2"
 }
 write() {
-  (kafka_class -Xmx256m org.apache.kafka.tools.ProducerPerformance --topic "$1" --record-size 1000 --throughput -1 --num-records $(($2 * 1000)) \
-    --bootstrap-server "$takhin_bootstrap" --command-property acks=all batch.size=65536 linger.ms=20 2>>"$bench_dir/load.log") |
+  load_tool "$takhin_bootstrap" "$1" $(($2 * 1000)) 1000 acks=all batch.size=65536 linger.ms=20 |
     awk '/records sent/ { rate = $4 } END { printf "%.1f", rate / 1000 }'
 }
 

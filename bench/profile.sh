@@ -23,10 +23,7 @@ start_takhin 27000
 "$takhin" wait ready --timeout 180s >/dev/null
 "$takhin" topic create records --partitions 6 >/dev/null
 
-load() {
-  (kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic records --num-records "$records" --record-size "$size" --throughput -1 \
-    --bootstrap-server "$takhin_bootstrap" --command-property acks=all batch.size=65536 linger.ms=5) >>"$bench_dir/load.log" 2>&1
-}
+load() { load_tool "$takhin_bootstrap" records "$records" "$size" acks=all batch.size=65536 linger.ms=5 >/dev/null; }
 jcmd() { "${java%/java}/jcmd" "$@" >>"$bench_dir/jcmd.log"; }
 copied() { awk '/^[rw]char/ {sum += $2} END {printf "%.0f", sum}' "/proc/$1/io"; }
 applied() { curl -sf "http://127.0.0.1:$((27020 + $1))/metrics" | awk '/^takhin_raft_applied_index.*data/ {sum += $2} END {printf "%.0f", sum}'; }

@@ -29,14 +29,11 @@ create() {
   start=$(now_ms)
   "$takhin" topic create "p-$1" --partitions "$1" --timeout 900s >/dev/null
   printf 'created %d partitions in %d ms\n' "$1" $(($(now_ms) - start)) >&2
-  (kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic "p-$1" --num-records "$1" --record-size 1 --throughput -1 \
-    --bootstrap-server "$takhin_bootstrap" --command-property batch.size=100 request.timeout.ms=300000 delivery.timeout.ms=900000 \
-    partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner) >>"$bench_dir/load.log" 2>&1
+  load_tool "$takhin_bootstrap" "p-$1" "$1" 1 batch.size=100 request.timeout.ms=300000 delivery.timeout.ms=900000 \
+    partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner >/dev/null
 }
 produce() {
-  kafka_class -Xmx512m org.apache.kafka.tools.ProducerPerformance --topic "p-$1" --num-records $((mib * 1024)) --record-size 1024 --throughput -1 \
-    --bootstrap-server "$takhin_bootstrap" --command-property acks=all batch.size=65536 linger.ms=5 2>>"$bench_dir/load.log" |
-    sed -n '$s/.*(\([0-9.]*\) MB.sec.*/\1/p'
+  load_tool "$takhin_bootstrap" "p-$1" $((mib * 1024)) 1024 acks=all batch.size=65536 linger.ms=5 | sed -n '$s/.*(\([0-9.]*\) MB.sec.*/\1/p'
 }
 
 create 6
