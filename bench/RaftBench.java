@@ -65,7 +65,7 @@ class RaftBench {
                     System.in.read();
                     long gap = send(producer, topicRecord, rate, 4).longestGapMs();
                     if (leader(admin) == before) {
-                        throw new IllegalStateException("node " + before + " is still the leader");
+                        throw new IllegalStateException("node " + before + " is still the leader 3 s after the transfer was started");
                     }
                     say(i < FIRST_TRANSFERS ? "first_transfer_gap_ms" : "transfer_gap_ms", gap);
                 }

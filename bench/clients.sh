@@ -4,6 +4,7 @@
 # Kafka's producer uses batches of 64 KiB, and its time excludes the start of its JVM; takhin's includes the whole process.
 # Prints MB/s and the median of the ratios takhin / Kafka's client.
 set -euo pipefail
+shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 

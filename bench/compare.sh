@@ -135,7 +135,8 @@ end_to_end() {
 
 # measure SIDE CASE: prints the figures of one round, the cost first.
 measure() {
-  local readers=()
+  local -n nodes=$1_pids
+  local readers=() pid
   case $2 in
     ack*) acknowledge "$1" "$2" 5000 1024 ;;
     rate*) acknowledge "$1" "$2" 10000 100 1000 ;;
@@ -155,6 +156,7 @@ measure() {
       ;;
     *) timed "$1" write "$1" "$2" ;;
   esac
+  for pid in "${nodes[@]}"; do kill -0 "$pid" 2>/dev/null || die "a node of $1 has ended"; done
 }
 
 row() { printf '%-14s %-7s %s\n' "$1" "${2/kafka/$other}" "$3"; }

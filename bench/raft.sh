@@ -40,4 +40,4 @@ while read -r name value <&"${CLIENT[0]}"; do
     *) printf '%-24s %s\n' "$name" "$value" ;;
   esac
 done
-wait "$client" || { tail -n 20 "$bench_dir/client.log" >&2; exit 1; }
+wait "$client" || { tail -n 20 "$bench_dir"/{client,transfer}.log >&2; exit 1; }

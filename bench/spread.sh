@@ -3,6 +3,7 @@
 #   spread.sh [-r RUNS] [-m MIB] [PARTITIONS...]     default: 3 runs of 150 MiB with 1000 and 10000 partitions, each beside 6
 # Records of 1 KiB, acks=all, batches of 64 KiB. Prints MB/s and the median of the ratios to 6 partitions. Each partition gets a record first, which creates its files.
 set -euo pipefail
+shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 

@@ -6,6 +6,7 @@
 #   clients   TLS 1.3 between the nodes and for clients
 # Records of 1 KiB, acks=all, batches of 64 KiB, 6 partitions. Prints a line per run, then the medians, and their ratios to "none". Starts no further run after 5 minutes.
 set -euo pipefail
+shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
@@ -55,10 +56,11 @@ fill_page_cache
 # measure SIDE RUN: MB/s, CPU ms per MB of the nodes, median and 99th percentile until a record is acknowledged
 measure() {
   local -n admin=$1_admin client=$1_client
-  local load
+  local load latency
   TAKHIN_BOOTSTRAP=$admin "$takhin" topic create "$1-$2" --partitions 6 >/dev/null
-  read -ra load < <(produce "$1" "$1-$2" 1024 "$mib" batch.size=65536 linger.ms=5 "${client[@]}")
-  echo "${load[*]:0:2}" "$(acknowledge "$1" "$1-$2" "$records" 1024 "${client[@]}")"
+  load=$(produce "$1" "$1-$2" 1024 "$mib" batch.size=65536 linger.ms=5 "${client[@]}" | cut -d ' ' -f 1,2)
+  latency=$(acknowledge "$1" "$1-$2" "$records" 1024 "${client[@]}")
+  echo "$load $latency"
 }
 
 printf '%-8s %8s %10s %8s %8s\n' TLS MB/s CPU_ms/MB p50_us p99_us
