@@ -51,6 +51,7 @@ for ((run = 0; run <= runs; run++)); do # the first run is a warm-up
   kc=$(kafka_consume "k-$run")
   tc=$(timed to_nowhere "$takhin" consume "t-$run" --from start --to end --timeout 600s)
   "$takhin" consume "t-$run" --from start --to end --timeout 600s | cmp - "$input"
+  require_running "${takhin_pids[@]}"
   if ((run > 0)); then
     printf '%-8s %14s %14s %14s %14s\n' "$run" "$kp" "$tp" "$kc" "$tc"
     awk -v a="$tp" -v b="$kp" 'BEGIN {print a / b}' >>"$bench_dir/produce"

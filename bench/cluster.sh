@@ -91,6 +91,12 @@ P
   done
 }
 
+# require_running PID...: fails if a node has ended, because the others would go on without it.
+require_running() {
+  local pid
+  for pid in "$@"; do kill -0 "$pid" 2>/dev/null || die "the node with process id $pid has ended"; done
+}
+
 # cpu_of PID..., resident_of PID...: CPU time in ms, resident memory in KiB.
 cpu_of() {
   local pid sum=0
@@ -145,6 +151,7 @@ produce() {
   local cpu written line
   written=$(written) cpu=$(cpu_of "${pids[@]}")
   line=$(load_tool "$bootstrap" "$topic" "$records" "$size" acks=all "$@") || exit
+  require_running "${pids[@]}"
   cpu=$(($(cpu_of "${pids[@]}") - cpu)) written=$(($(written) - written))
   awk -v line="$line" -v cpu="$cpu" -v written="$written" -v bytes=$((records * size)) -v resident="$(resident_of "${pids[@]}")" 'BEGIN {
     match(line, /\([0-9.]+ MB\/sec/)

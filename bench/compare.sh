@@ -136,7 +136,7 @@ end_to_end() {
 # measure SIDE CASE: prints the figures of one round, the cost first.
 measure() {
   local -n nodes=$1_pids
-  local readers=() pid
+  local readers=()
   case $2 in
     ack*) acknowledge "$1" "$2" 5000 1024 ;;
     rate*) acknowledge "$1" "$2" 10000 100 1000 ;;
@@ -156,7 +156,7 @@ measure() {
       ;;
     *) timed "$1" write "$1" "$2" ;;
   esac
-  for pid in "${nodes[@]}"; do kill -0 "$pid" 2>/dev/null || die "a node of $1 has ended"; done
+  require_running "${nodes[@]}"
 }
 
 row() { printf '%-14s %-7s %s\n' "$1" "${2/kafka/$other}" "$3"; }

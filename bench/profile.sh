@@ -35,7 +35,8 @@ for id in 1 2 3; do
     +jdk.ThreadAllocationStatistics#enabled=true +jdk.ThreadAllocationStatistics#period=everyChunk
   cpu[id]=$(cpu_ms "${takhin_pids[id]}") copied[id]=$(copied "${takhin_pids[id]}") entries[id]=$(applied $id)
 done
-on_disk=$(written) start=$(now_ms)
+on_disk=$(written)
+start=$(now_ms)
 load
 ms=$(($(now_ms) - start))
 leader=$("$takhin" leader show | awk '/^data/ {print $2}')

@@ -49,4 +49,5 @@ for ((run = 0; run <= runs; run++)); do # the first run is a warm-up
     awk -v a="$speed" -v b="$few" 'BEGIN {print a / b}' >>"$bench_dir/ratio-$partitions"
   done
 done
+require_running "${takhin_pids[@]}"
 for partitions in "${many[@]}"; do printf '%6d partitions %8.2f of 6\n' "$partitions" "$(median <"$bench_dir/ratio-$partitions")"; done
