@@ -28,13 +28,16 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.common.security.Authorization;
 import io.takhin.common.store.ObjectStores;
 import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
+import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.testing.SmallDisks;
 import java.io.IOException;
@@ -88,6 +91,20 @@ class DirectoryRestoreTest {
         ids.data()
                 .forEach(group ->
                         assertEquals(FeatureLevel.NEWEST, image(ids.name(group)).featureLevel()));
+    }
+
+    @Test
+    void skipsProducerIdsAndLeaderEpochsThatTheOriginalMayHaveUsedAfterTheBackup() throws IOException {
+        // When
+        var restored = restore(stored().get());
+
+        // Then
+        var group = new RaftGroupIds(restored.clusterId(), NODE.dataGroups()).data(0);
+        var snapshot = new SnapshotDirectory(directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA)).newest();
+        assertTrue(MetadataGroup.imageOf(snapshot.orElseThrow().body()).nextProducerId() >= 100_000_000);
+        assertTrue(OfflineLog.read(NodeVolumes.raft(directory).resolve(group.toString()))
+                        .term()
+                >= 10_000);
     }
 
     @Test

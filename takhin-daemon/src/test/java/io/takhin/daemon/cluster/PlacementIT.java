@@ -387,6 +387,23 @@ class PlacementIT {
     }
 
     @Test
+    void aNodeWhoseMetadataMayBeOutdatedAdvisesNoRecovery() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 5, 5)) {
+            // Given
+            awaitPlaced(cluster, create(cluster, "orders", 10), 5);
+            List.of(1, 2, 3, 4, 5).forEach(cluster::stop);
+
+            // When
+            var alone = cluster.startNode(1);
+
+            // Then
+            assertFalse(alone.metadata().control().placed().isEmpty());
+            assertFalse(alone.cluster().ready());
+            assertEquals(List.of(), lostGroups(alone));
+        }
+    }
+
+    @Test
     void aDataGroupThatIsBeingReplacedAcceptsNoRecordsWhenItsMajorityReturns() throws Exception {
         try (var cluster = RaftCluster.start(directory, 5, 5)) {
             // Given: the survivor stopped when the recovery had begun, and the lost nodes are back

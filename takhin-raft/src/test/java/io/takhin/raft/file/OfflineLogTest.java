@@ -1,0 +1,50 @@
+package io.takhin.raft.file;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.RaftMember;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OfflineLogTest {
+
+    private static final RaftMember VOTER = new RaftMember(1, "127.0.0.1:7000");
+    private static final Optional<LogPosition> NO_SNAPSHOT = Optional.empty();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theLastCommandIsNotAConfigurationThatFollowsIt() throws IOException {
+        // Given
+        OfflineLog.create(directory).force(VOTER, NO_SNAPSHOT, List.of(ByteBuffer.allocate(1)));
+        OfflineLog.read(directory).force(VOTER, NO_SNAPSHOT, List.of());
+        var end = new LogPosition(20_000, 2);
+        var beyond = new LogPosition(20_001, 9);
+
+        // When
+        var log = OfflineLog.read(directory);
+
+        // Then
+        assertEquals(end, log.end(NO_SNAPSHOT));
+        assertEquals(new LogPosition(10_000, 1), log.lastCommand(NO_SNAPSHOT));
+        assertEquals(new LogPosition(10_000, 1), log.lastCommand(Optional.of(end)));
+        assertEquals(beyond, log.lastCommand(Optional.of(beyond)));
+    }
+
+    @Test
+    void withoutCommandsInTheLogTheSnapshotCounts() throws IOException {
+        // Given
+        var snapshot = new LogPosition(3, 7);
+        OfflineLog.create(directory).force(VOTER, Optional.of(snapshot), List.of());
+
+        // When, then
+        assertEquals(snapshot, OfflineLog.read(directory).lastCommand(Optional.of(snapshot)));
+    }
+}
