@@ -20,8 +20,8 @@ public final class RecoverRejoinCommand implements Command {
 
     private static final View<Result> VIEW = View.line(
             Result::node,
-            result -> "node " + result.node() + (result.dryRun() ? " would keep" : " keeps")
-                    + " its replicas; start it, and add it with takhin add-voter");
+            result -> "node " + result.node() + (result.dryRun() ? " would be" : " is")
+                    + " ready to rejoin; start it, and add it with takhin add-voter");
 
     @Doc("The result for the node.")
     public record Result(

@@ -145,8 +145,8 @@ public final class OfflineLog {
     }
 
     /**
-     * Appends a configuration with one voter in a new term, followed by entries with these contents. On disk on return.
-     * The new term has no vote.
+     * Appends a configuration with one voter in a much later term, followed by entries with these contents. On disk on
+     * return. The new term has no vote.
      */
     public void force(RaftMember voter, Optional<LogPosition> snapshot, List<ByteBuffer> commands) throws IOException {
         var end = end(snapshot);
