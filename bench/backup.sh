@@ -30,7 +30,7 @@ timed() {
   "$takhin" topic list >/dev/null
   local start
   start=$(now_ms)
-  "$@"
+  "$@" || die "$1 has failed"
   printf '%s\n' "$(($(now_ms) - start))"
 }
 
