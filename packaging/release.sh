@@ -50,7 +50,6 @@ say 'building packages'
 packaging/build.sh --release
 
 say "setting version $next-SNAPSHOT"
-printf '%s %s\n' "$version" "$(git rev-parse HEAD)" >packaging/previous-release
 set_version "$next-SNAPSHOT"
 git commit -qam "Begin $next"
 

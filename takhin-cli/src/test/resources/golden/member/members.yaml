@@ -52,7 +52,7 @@ members:
   storedBytes: 1500000000
   copyingBytes: 500000000
 - id: "4"
-  role: listener
+  role: learner
   alive: false
   silentMs: 3700000
   leads: 0

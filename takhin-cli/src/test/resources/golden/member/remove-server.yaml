@@ -8,7 +8,7 @@ before:
   - "2"
   - "3"
   - "5"
-  listeners:
+  learners:
   - "4"
   live: 4
   quorum: 3
@@ -18,7 +18,7 @@ after:
   - "1"
   - "2"
   - "3"
-  listeners:
+  learners:
   - "4"
   live: 3
   quorum: 2

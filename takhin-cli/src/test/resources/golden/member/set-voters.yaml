@@ -7,7 +7,7 @@ before:
   - "1"
   - "2"
   - "3"
-  listeners:
+  learners:
   - "4"
   live: 3
   quorum: 2
@@ -18,7 +18,7 @@ after:
   - "2"
   - "3"
   - "5"
-  listeners:
+  learners:
   - "4"
   live: 4
   quorum: 3

@@ -139,18 +139,18 @@ public record BackupStatusCommand(Clients clients) implements Command {
                     .filter(node -> node.backup() != null)
                     .max(Comparator.comparing(BackupStatusCommand::writes)
                             .thenComparing(node -> Objects.requireNonNull(node.backup())
-                                    .restorePoints()
+                                    .progress()
                                     .writer()))
                     .map(Node::backup)
                     .orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, "no node stores a backup")
                             .withHint("set backup.url in the configuration of all nodes"));
-            return new Status(newest.url(), newest.restorePoints(), nodes);
+            return new Status(newest.url(), newest.progress(), nodes);
         }
     }
 
     private static boolean writes(Node node) {
         return node.backup() != null
-                && node.id().equals(String.valueOf(node.backup().restorePoints().node()));
+                && node.id().equals(String.valueOf(node.backup().progress().node()));
     }
 
     private static List<Block> layout(Status status, boolean wide) {

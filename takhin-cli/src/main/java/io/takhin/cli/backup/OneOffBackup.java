@@ -2,6 +2,7 @@ package io.takhin.cli.backup;
 
 import io.takhin.cli.console.StandardOutput;
 import io.takhin.common.backup.BackupCheck;
+import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.backup.BackupStore;
@@ -9,7 +10,6 @@ import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.Damage;
 import io.takhin.common.backup.DamagedObjectException;
 import io.takhin.common.backup.FullCopy;
-import io.takhin.common.backup.Manifest;
 import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
@@ -80,6 +80,7 @@ final class OneOffBackup {
         this.store = store;
         this.settings = settings;
         this.mode = mode;
+        BackupFormat.refuseEarlier(store);
         this.before = Catalog.read(store, settings.clusterId);
         refuseContinuous(before);
         if (!before.manifests().isEmpty() && mode != Mode.RESUME) {
@@ -97,8 +98,8 @@ final class OneOffBackup {
                 store,
                 progress.map(point -> point.key().copy()).orElse(new FullCopy(settings.clusterId, id, keyId)),
                 settings.secret);
-        copy.putMarker(
-                new WriterMarker(Manifest.VERSION, id, List.copyOf(before.writers()), "takhin backup create", false));
+        copy.putMarker(new WriterMarker(
+                BackupFormat.VERSION, id, List.copyOf(before.writers()), "takhin backup create", false));
         var options = new BackupWriter.Options(
                 settings.threads,
                 mode == Mode.ARCHIVE ? NEVER : PROGRESS_INTERVAL,

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * What a command uses to connect to a cluster.
  *
  * @param tokens returns a current token, and may block for that; null to connect without a login
- * @param authority the certificate of the cluster's CA in PEM, empty for plain connections
+ * @param ca the certificate of the cluster's CA in PEM, empty for plain connections
  */
-public record Credentials(@Nullable Supplier<String> tokens, String authority) {
+public record Credentials(@Nullable Supplier<String> tokens, String ca) {
 
     /** Those of a stored login. */
     public static Credentials of(SavedLogin saved) {
-        return new Credentials(saved.token().isEmpty() ? null : saved::token, saved.authority());
+        return new Credentials(saved.token().isEmpty() ? null : saved::token, saved.ca());
     }
 
     Login login() {
-        return new Login(authority.isEmpty() ? null : ServerTrust.of(authority), tokens);
+        return new Login(ca.isEmpty() ? null : ServerTrust.of(ca), tokens);
     }
 }

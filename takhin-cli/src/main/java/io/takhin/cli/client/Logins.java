@@ -50,8 +50,7 @@ public final class Logins {
                         ? SavedLogin.NONE
                         : stored(globals).map(LoginFiles.Entry::login).orElse(SavedLogin.NONE));
         return new Credentials(
-                tokens == null ? stored.tokens() : tokens,
-                caFile.isEmpty() ? stored.authority() : TokenSources.text(caFile));
+                tokens == null ? stored.tokens() : tokens, caFile.isEmpty() ? stored.ca() : TokenSources.text(caFile));
     }
 
     /** The stored login of the selected cluster; empty if there is none. */
@@ -66,7 +65,7 @@ public final class Logins {
         // On this machine, different clusters take turns at an address: a trial, or the end of a tunnel.
         boolean local = endpoints.stream().allMatch(Logins::isOnThisMachine);
         var usable = all.stream()
-                .filter(entry -> local || !entry.login().authority().isEmpty())
+                .filter(entry -> local || !entry.login().ca().isEmpty())
                 .toList();
         var known = usable.stream()
                 .filter(entry -> !Collections.disjoint(entry.addresses(), addresses))
@@ -87,10 +86,7 @@ public final class Logins {
     }
 
     private static List<String> cas(List<LoginFiles.Entry> logins) {
-        return logins.stream()
-                .map(entry -> entry.login().authority())
-                .distinct()
-                .toList();
+        return logins.stream().map(entry -> entry.login().ca()).distinct().toList();
     }
 
     /**

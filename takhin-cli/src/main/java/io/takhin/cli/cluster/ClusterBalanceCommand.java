@@ -44,11 +44,11 @@ public record ClusterBalanceCommand(Clients clients) implements Command {
     public Description description() {
         return Description.of("cluster balance", "distribute replicas over more than three nodes")
                 .details("Every partition has three replicas, and a cluster of more nodes then stores more: new nodes"
-                        + " get their share, and the replicas of lost nodes are re-created on others. New clusters do"
-                        + " this by themselves. In one that was upgraded, every voter stores everything until this"
-                        + " command is given. It also continues after --stop, and after reassignments by Kafka's"
-                        + " tools, which it may undo. Two groups of partitions are copied at a time. -o name prints"
-                        + " the groups that move.")
+                        + " get their share, and the replicas of lost nodes are re-created on others. New"
+                        + " clusters do this by themselves. In a restored or converted one, every voter stores"
+                        + " everything until this command is given. It also continues after --stop, and after"
+                        + " reassignments by Kafka's tools, which it may undo. Two groups of partitions are"
+                        + " copied at a time. -o name prints the groups that move.")
                 .details("Warnings name what no move can repair, such as a data group that has lost its majority, and"
                         + " the next step.")
                 .options(DRY_RUN, STOP)

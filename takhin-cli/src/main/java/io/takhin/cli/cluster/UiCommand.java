@@ -77,7 +77,7 @@ public record UiCommand(Clients clients) implements Command {
 
     /** Passwords must not be sent unencrypted to another machine. */
     private static String scheme(HostPort address, Globals globals) {
-        return address.isLoopback() || Logins.of(globals).authority().isEmpty() ? "http" : "https";
+        return address.isLoopback() || Logins.of(globals).ca().isEmpty() ? "http" : "https";
     }
 
     private static void open(String url, Console console) {

@@ -42,7 +42,7 @@ final class ChangeView {
         if (before.standbys() != null || after.standbys() != null) {
             rows.add(new Row("standbys", ids(before.standbys()), ids(after.standbys())));
         }
-        rows.add(new Row("learners", ids(before.listeners()), ids(after.listeners())));
+        rows.add(new Row("learners", ids(before.learners()), ids(after.learners())));
         rows.add(row("live", before.live(), after.live()));
         rows.add(row("quorum", before.quorum(), after.quorum()));
         rows.add(row("tolerance", before.tolerance(), after.tolerance()));

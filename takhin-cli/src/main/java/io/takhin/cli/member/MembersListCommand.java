@@ -77,9 +77,6 @@ public record MembersListCommand(Clients clients, String name) implements Comman
     }
 
     private static String role(Member member) {
-        if (Boolean.TRUE.equals(member.standby())) {
-            return "standby";
-        }
-        return member.role() == MembersList.Role.LISTENER ? "learner" : Values.name(member.role());
+        return Boolean.TRUE.equals(member.standby()) ? "standby" : Values.name(member.role());
     }
 }

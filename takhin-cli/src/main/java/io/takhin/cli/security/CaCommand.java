@@ -40,10 +40,10 @@ public record CaCommand(Clients clients) implements Command {
     @Override
     public void run(Invocation invocation) throws IOException {
         var status = clients.call(invocation, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request());
-        if (status.authority() == null || status.authorityHash() == null) {
+        if (status.ca() == null || status.caHash() == null) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, "the cluster has no certificate authority")
                     .withHint("create one with: takhin security enable --until certificates");
         }
-        invocation.print(VIEW, new Result(status.authority(), status.authorityHash()));
+        invocation.print(VIEW, new Result(status.ca(), status.caHash()));
     }
 }

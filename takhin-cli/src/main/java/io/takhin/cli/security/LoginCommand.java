@@ -15,11 +15,9 @@ import io.takhin.cli.terminal.TerminalLease;
 import io.takhin.cli.user.LoginFiles;
 import io.takhin.cli.user.SavedLogin;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.PresentedCa;
 import io.takhin.common.admin.cluster.ClusterId;
-import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.TokenCreate;
 import io.takhin.common.admin.security.UserLogin;
@@ -119,28 +117,12 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
             var addresses = Connections.endpoints(globals).stream()
                     .map(Endpoint::toString)
                     .toList();
-            var clusterId = clusterId(client, globals, login);
+            var clusterId = client.call(AdminMethods.CLUSTER_ID, new ClusterId.Request(), globals.timeoutOrDefault())
+                    .clusterId();
             new LoginFiles(globals.target().directories())
                     .write(new LoginFiles.Entry(
                             LoginFiles.VERSION, clusterId, addresses, token.user(), token.id(), login));
             return clusterId;
-        }
-    }
-
-    private static String clusterId(AdminClient anonymous, Globals globals, SavedLogin login) {
-        try {
-            return anonymous
-                    .call(AdminMethods.CLUSTER_ID, new ClusterId.Request(), globals.timeoutOrDefault())
-                    .clusterId();
-        } catch (TakhinException e) {
-            if (e.error().code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-        }
-        // A node that supports only feature level 5 does not have that method.
-        try (var client = Connections.open(globals, login)) {
-            return client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), globals.timeoutOrDefault())
-                    .clusterId();
         }
     }
 
@@ -149,8 +131,8 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         if (file.isPresent()) {
             return Files.readString(Path.of(file.get()));
         }
-        if (!before.authority().isEmpty()) {
-            return before.authority();
+        if (!before.ca().isEmpty()) {
+            return before.ca();
         }
         var endpoints = Connections.endpoints(invocation.globals());
         var endpoint = endpoints.getFirst();

@@ -27,8 +27,7 @@ public record SecurityStatusCommand(Clients clients) implements Command {
                     new Block.Field("users", Integer.toString(status.users())),
                     new Block.Field("ACLs", Integer.toString(status.acls())),
                     new Block.Field("TLS between nodes", Values.name(status.nodeTls())),
-                    new Block.Field(
-                            "certificate authority", Objects.requireNonNullElse(status.authorityHash(), "none")),
+                    new Block.Field("certificate authority", Objects.requireNonNullElse(status.caHash(), "none")),
                     new Block.Field(
                             "certificate expires",
                             Objects.requireNonNullElse(status.certificateExpiresAt(), "none"))))));

@@ -222,7 +222,7 @@ final class Readings {
         var all = new TreeMap<String, TopView.Mirror>();
         later.answers().stream()
                 .flatMap(answer -> answer.reply().stream())
-                .flatMap(metrics -> metrics.mirrorLags().stream())
+                .flatMap(metrics -> metrics.mirrors().stream())
                 .forEach(lag -> {
                     var known = all.getOrDefault(lag.mirror(), new TopView.Mirror(lag.mirror(), best, 0, 0));
                     all.put(
@@ -293,8 +293,8 @@ final class Readings {
             0,
             null,
             List.of(),
-            null,
-            null);
+            List.of(),
+            List.of());
 
     private record Span(NodeMetrics then, NodeMetrics now, long ms) {
         double rate(long before, long after) {

@@ -4,9 +4,9 @@ package io.takhin.cli.user;
  * The result of {@code takhin login}.
  *
  * @param token the token, empty to connect without a login
- * @param authority the certificate of the cluster's CA in PEM, empty for plain connections
+ * @param ca the certificate of the cluster's CA in PEM, empty for plain connections
  */
-public record SavedLogin(String token, String authority) {
+public record SavedLogin(String token, String ca) {
 
     /** No login. */
     public static final SavedLogin NONE = new SavedLogin("", "");

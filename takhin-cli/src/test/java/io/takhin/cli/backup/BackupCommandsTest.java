@@ -15,11 +15,16 @@ import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicRestore;
 import io.takhin.common.admin.topic.TopicSummary;
+import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupSecret;
+import io.takhin.common.backup.BackupStore;
+import io.takhin.common.backup.FullCopy;
+import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.TopicNames;
 import io.takhin.common.store.ArchiveOutput;
+import io.takhin.common.store.ObjectStores;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,6 +80,40 @@ class BackupCommandsTest {
         assertEquals(List.of(), backup.files("rehearsed-"));
         assertEquals(ExitCode.OK, run("verify", "--restore"), cli::err);
         assertEquals(1, backup.files("rehearsed-").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {BackupFormat.VERSION - 1, BackupFormat.VERSION + 1})
+    void refusesAnotherFormatWithOneLine(int version) throws IOException {
+        // Given
+        var copy = new FullCopy(WrittenBackup.CLUSTER, "00000001-0000000a", FullCopy.PLAIN);
+        new BackupStore(ObjectStores.open(directory.resolve("store")), copy, Optional.empty())
+                .putMarker(new WriterMarker(version, copy.id(), List.of(), "", true));
+        var before = backup.files("");
+
+        // Then
+        assertEquals(ExitCode.BAD_DATA, run("list"));
+        assertEquals(ExitCode.BAD_DATA, run("verify", "--restore"));
+        assertEquals(ExitCode.BAD_DATA, restore("--allow-incomplete"));
+        assertEquals(1, cli.err().lines().count(), cli.err());
+        assertTrue(cli.err().contains("build of takhin (format " + version + ", expected"), cli.err());
+        assertEquals(before, backup.files(""));
+        assertFalse(Files.exists(directory.resolve("data")));
+    }
+
+    @Test
+    void recognisesTheFormatWithoutMarkers() throws IOException {
+        // Given
+        Files.createDirectories(directory.resolve("old/shop/metadata"));
+        Files.createDirectories(directory.resolve("old/shop/nodes"));
+        cli = new CliRun(admin);
+
+        // When
+        var exit = cli.run("backup", "list", directory.resolve("old").toString());
+
+        // Then
+        assertEquals(ExitCode.BAD_DATA, exit);
+        assertTrue(cli.err().contains("backup shop was written by an earlier build of takhin (format 1,"), cli.err());
     }
 
     @Test
@@ -149,7 +188,7 @@ class BackupCommandsTest {
         // Given a cluster whose only other topic is that of the consumer groups
         admin.answer(
                         AdminMethods.CLUSTER_INFO,
-                        new ClusterInfo("shop", "1", "1", "1", true, true, List.of(), 0, 0, 1, List.of(), null))
+                        new ClusterInfo("shop", "1", "1", "1", true, true, List.of(), 0, 0, 1, List.of(), "plaintext"))
                 .answer(AdminMethods.RESTORE_BEGIN, new TopicRestore.Reply("id"));
         backup.write(TopicNames.CONSUMER_OFFSETS, "commit");
         backup.point("2026-01-31T11:03:00Z", "");

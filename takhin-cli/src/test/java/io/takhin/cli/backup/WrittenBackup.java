@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.takhin.common.admin.cluster.NodeConfig;
 import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.FullCopy;
-import io.takhin.common.backup.Manifest;
 import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.backup.write.BackupWriter;
 import io.takhin.common.backup.write.ClusterSource;
@@ -67,7 +67,8 @@ final class WrittenBackup implements ClusterSource {
     void begin(String id, List<String> earlier, Optional<BackupSecret> secret) throws IOException {
         var store = new BackupStore(
                 ObjectStores.open(directory), new FullCopy(CLUSTER, id, FullCopy.keyId(secret)), secret);
-        store.putMarker(new WriterMarker(Manifest.VERSION, id, earlier, "host-" + id.charAt(id.length() - 1), true));
+        store.putMarker(
+                new WriterMarker(BackupFormat.VERSION, id, earlier, "host-" + id.charAt(id.length() - 1), true));
         var options = new BackupWriter.Options(
                 Runnable::run,
                 Duration.ofDays(1),

@@ -231,7 +231,7 @@ public final class FakeCluster implements Clients {
                                         500,
                                         Gap.Cause.TRIMMED)))),
                 List.of(),
-                null,
-                null);
+                List.of(),
+                List.of());
     }
 }

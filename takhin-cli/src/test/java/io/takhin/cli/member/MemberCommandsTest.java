@@ -78,7 +78,7 @@ class MemberCommandsTest {
                         member("1", MembersList.Role.VOTER, true, 0, 2),
                         member("2", MembersList.Role.VOTER, true, 120, 1),
                         member("3", MembersList.Role.VOTER, false, 700_000, 0),
-                        member("4", MembersList.Role.LISTENER, false, 3_700_000, 0),
+                        member("4", MembersList.Role.LEARNER, false, 3_700_000, 0),
                         member("5", MembersList.Role.JOINING, true, 10, 0)),
                 new MembersList.PendingChange("id", "add-voter 5", 1, 1, false, "5", 1234));
     }
@@ -165,7 +165,7 @@ class MemberCommandsTest {
     }
 
     @Test
-    void namesWhatRemainsWhenAListenerWasAdded() {
+    void namesWhatRemainsWhenALearnerWasAdded() {
         // Given
         var cli = new CliRun(cluster());
 

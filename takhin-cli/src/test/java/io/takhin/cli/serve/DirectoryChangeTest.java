@@ -8,6 +8,7 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.app.DirectoryFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ class DirectoryChangeTest {
 
     @BeforeEach
     void fill() throws IOException {
+        DirectoryFormat.mark(directory);
         kept = Files.writeString(directory.resolve("node.json"), "{}");
     }
 

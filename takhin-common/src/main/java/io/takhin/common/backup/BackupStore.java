@@ -1,7 +1,5 @@
 package io.takhin.common.backup;
 
-import io.takhin.common.error.ErrorCode;
-import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
@@ -166,10 +164,20 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
     /** Reads the marker of a writer. It needs no key. */
     public WriterMarker marker(String writer) throws IOException {
         var key = copy.control() + writer;
+        return versioned(key, plain(key), WriterMarker.class);
+    }
+
+    /** Reads the version of the format from the marker of a writer. */
+    int version(String writer) throws IOException {
+        var key = copy.control() + writer;
+        return parse(key, plain(key), Versioned.class).version;
+    }
+
+    private byte[] plain(String key) throws IOException {
         var content = get(key, Optional.empty());
-        var json = new byte[content.remaining()];
-        content.get(json);
-        return versioned(key, json, WriterMarker.class);
+        var bytes = new byte[content.remaining()];
+        content.get(bytes);
+        return bytes;
     }
 
     void put(String key, ByteBuffer content, Optional<BackupSecret> encryption) throws IOException {
@@ -187,13 +195,7 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
     }
 
     private static <R extends Record> R versioned(String key, byte[] json, Class<R> type) throws IOException {
-        int version = parse(key, json, Versioned.class).version;
-        if (version > Manifest.VERSION) {
-            throw TakhinException.of(
-                            ErrorCode.BAD_DATA,
-                            "unsupported version " + version + " of the backup format (" + key + ")")
-                    .withHint("use the release of takhin that stored it, or a newer one");
-        }
+        BackupFormat.require(parse(key, json, Versioned.class).version, key.substring(0, key.indexOf('/')));
         return parse(key, json, type);
     }
 

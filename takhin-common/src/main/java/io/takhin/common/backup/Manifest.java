@@ -23,9 +23,6 @@ public record Manifest(
         List<Change> partitions,
         @Nullable List<Gap> gaps) {
 
-    /** The version of the format. */
-    public static final int VERSION = 2;
-
     /**
      * A partition, whose objects are a run of those that it had before, followed by new ones.
      *
@@ -58,7 +55,7 @@ public record Manifest(
             });
         }
         return new Manifest(
-                VERSION,
+                BackupFormat.VERSION,
                 point.facts(),
                 parent != null && parent.metadata().equals(point.metadata()) ? null : point.metadata(),
                 changes,

@@ -238,9 +238,6 @@ public final class ConfigLoader {
                         "",
                         "each key has its own variable, such as "
                                 + key.members("name").getFirst().variable()));
-            } else if (RenamedKeys.ofVariable(name).isPresent()) {
-                problems.add(new ConfigProblem(
-                        origin, "", "renamed to " + RenamedKeys.ofVariable(name).orElseThrow()));
             } else if (ofSection(name)) {
                 problems.add(
                         new ConfigProblem(origin, "", "unknown key" + nearest(name, List.copyOf(byVariable.keySet()))));
@@ -305,10 +302,7 @@ public final class ConfigLoader {
     }
 
     private void unknown(Origin origin, String path, List<String> known) {
-        var problem = RenamedKeys.ofPath(path)
-                .map(renamed -> "renamed to " + renamed)
-                .orElseGet(() -> "unknown key" + nearest(path, known));
-        problems.add(new ConfigProblem(origin, path, problem));
+        problems.add(new ConfigProblem(origin, path, "unknown key" + nearest(path, known)));
     }
 
     private static String nearest(String text, List<String> known) {

@@ -6,12 +6,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The name in JSON of a record component, or the "type" of a record of a sealed interface, if it differs from the name
- * in Java. It keeps stored and transmitted formats unchanged when code is renamed. It has an effect only in records
- * that implement {@link Enabled}.
+ * The name in JSON of a record component, if it differs from the name in Java. It is for formats that others define. It
+ * has an effect only in records that implement {@link Enabled}.
  */
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.TYPE, ElementType.RECORD_COMPONENT})
+@Target(ElementType.RECORD_COMPONENT)
 public @interface JsonName {
 
     /** The name in JSON. */

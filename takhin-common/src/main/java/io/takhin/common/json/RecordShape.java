@@ -40,7 +40,7 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
 
         private Component(RecordComponent declaration) {
             this.declaration = declaration;
-            this.name = jsonName(declaration.getDeclaringRecord(), declaration, declaration.getName());
+            this.name = jsonName(declaration);
             this.accessor = declaration.getAccessor();
             this.type = declaration.getGenericType();
             accessor.setAccessible(true);
@@ -129,20 +129,19 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
     }
 
     /**
-     * The value of "type" in JSON for a record of a sealed interface: its {@link JsonName}, or else its simple name
-     * starting with a lower-case letter.
+     * The value of "type" in JSON for a record of a sealed interface: its simple name starting with a lower-case
+     * letter.
      */
     public static String typeName(Class<?> member) {
         var name = member.getSimpleName();
-        return jsonName(member, member, Character.toLowerCase(name.charAt(0)) + name.substring(1));
+        return Character.toLowerCase(name.charAt(0)) + name.substring(1);
     }
 
-    private static String jsonName(Class<?> record, AnnotatedElement element, String otherwise) {
-        if (!JsonName.Enabled.class.isAssignableFrom(record)) {
-            return otherwise;
-        }
-        var name = element.getAnnotation(JsonName.class);
-        return name == null ? otherwise : name.value();
+    private static String jsonName(RecordComponent component) {
+        var name = JsonName.Enabled.class.isAssignableFrom(component.getDeclaringRecord())
+                ? component.getAnnotation(JsonName.class)
+                : null;
+        return name == null ? component.getName() : name.value();
     }
 
     /** The sealed interface whose records have a "type" member in JSON, or null for other records. */

@@ -20,7 +20,7 @@ class DryRunTest {
             "login",
             "mirror.sync",
             "oidc.login",
-            "security.create-authority",
+            "security.create-ca",
             "security.join",
             "security.require-node-tls");
 

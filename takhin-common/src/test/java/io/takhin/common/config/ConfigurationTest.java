@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -352,33 +351,6 @@ class ConfigurationTest {
                 "raft.enabled: \"yes\" must be true or false (TAKHIN_RAFT_ENABLED)")) {
             assertTrue(problems.contains(expected), () -> expected + " in: " + problems);
         }
-    }
-
-    @Test
-    void refusesRenamedKeysWithTheirNewNames() {
-        // When
-        var problems = problems(
-                "kafka: {connectionsMax: 5}\npage: {schemaRegistry: x}",
-                Map.of(),
-                Map.of("TAKHIN_GROUPS_SIZE_MAX", "3", "TAKHIN_PAGE_SCHEMA_REGISTRY", "x"));
-
-        // Then
-        for (var expected : List.of(
-                "kafka.connectionsMax: renamed to kafka.maxConnections (takhin.yaml:1)",
-                "page: renamed to ui (takhin.yaml:2)",
-                "TAKHIN_GROUPS_SIZE_MAX: renamed to TAKHIN_GROUPS_MAX_SIZE",
-                "TAKHIN_PAGE_SCHEMA_REGISTRY: renamed to TAKHIN_UI_SCHEMA_REGISTRY")) {
-            assertTrue(problems.contains(expected), () -> expected + " in: " + problems);
-        }
-    }
-
-    @Test
-    void renamesKeysOnlyToKeysThatExist() {
-        var known = ConfigKey.all().stream()
-                .flatMap(key -> Stream.of(key.section(), key.path()))
-                .toList();
-
-        RenamedKeys.PATHS.values().forEach(path -> assertTrue(known.contains(path), path));
     }
 
     @Test

@@ -150,21 +150,17 @@ class RecordJsonTest {
         assertTrue(announced.get() >= json.length - 256 && announced.get() < 2L * json.length, announced::toString);
     }
 
-    private sealed interface Renamed extends JsonName.Enabled {
-
-        @JsonName("oldType")
-        record NewType(@JsonName("oldName") int newName, int same) implements Renamed {}
-    }
+    private record Named(@JsonName("other_name") int name, int same) implements JsonName.Enabled {}
 
     @Test
-    void keepsTheJsonNamesOfRenamedRecordsAndComponents() {
+    void usesTheJsonNameOfAComponent() {
         // Given
-        var json = "{\"type\":\"oldType\",\"oldName\":1,\"same\":2}";
-        var value = new Renamed.NewType(1, 2);
+        var json = "{\"other_name\":1,\"same\":2}";
+        var value = new Named(1, 2);
 
         // When
         var written = new String(RecordJson.toBytes(value), StandardCharsets.UTF_8);
-        var read = RecordJson.read(json.getBytes(StandardCharsets.UTF_8), Renamed.class, RecordJson.Unknown.REFUSE);
+        var read = RecordJson.read(json.getBytes(StandardCharsets.UTF_8), Named.class, RecordJson.Unknown.REFUSE);
 
         // Then
         assertEquals(json, written);

@@ -1,6 +1,7 @@
 package io.takhin.common.reference;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.common.reference.AdminMembers.Member;
 import io.takhin.common.reference.AdminMembers.Presence;
@@ -14,8 +15,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Commands and daemons of different releases work together. A file for each release has the members of its messages;
@@ -26,25 +25,27 @@ class AdminCompatibilityTest {
     private static final Path RELEASES = Path.of("src/test/resources/admin-api");
     private static final String REQUEST = " request";
 
-    static List<Path> releases() throws IOException {
+    private static List<Path> releases() throws IOException {
         var made = System.getProperty("takhin.release");
         if (made != null) {
             var lines = AdminMembers.list().entrySet().stream().map(one -> one.getKey() + " " + one.getValue());
-            Files.write(RELEASES.resolve(made + ".txt"), lines.toList());
+            Files.write(Files.createDirectories(RELEASES).resolve(made + ".txt"), lines.toList());
         }
+        assumeTrue(Files.isDirectory(RELEASES), "nothing has been released yet");
         try (var files = Files.list(RELEASES)) {
             return files.toList();
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void worksWithEveryRelease(Path release) throws IOException {
-        // When
-        var problems = problems(read(release), AdminMembers.list());
+    @Test
+    void worksWithEveryRelease() throws IOException {
+        for (var release : releases()) {
+            // When
+            var problems = problems(read(release), AdminMembers.list());
 
-        // Then
-        assertEquals(List.of(), problems);
+            // Then
+            assertEquals(List.of(), problems, release::toString);
+        }
     }
 
     @Test

@@ -24,11 +24,11 @@ record NodeReportHandler(NodeReports reports, IntSupplier connections) {
     static final String PROMETHEUS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     NodeMetrics metrics(NodeMetrics.Request request) {
-        if (request.topicsMax() < 0 || request.topicsMax() > NodeMetrics.TOPICS_MAX) {
-            throw TakhinException.of(ErrorCode.USAGE, "topicsMax must be 0 to " + NodeMetrics.TOPICS_MAX);
+        if (request.maxTopics() < 0 || request.maxTopics() > NodeMetrics.TOPICS_MAX) {
+            throw TakhinException.of(ErrorCode.USAGE, "maxTopics must be 0 to " + NodeMetrics.TOPICS_MAX);
         }
-        int topicsMax = request.topicsMax() == 0 ? NodeMetrics.TOPICS_DEFAULT : request.topicsMax();
-        return reports.metrics(topicsMax, connections.getAsInt());
+        int maxTopics = request.maxTopics() == 0 ? NodeMetrics.TOPICS_DEFAULT : request.maxTopics();
+        return reports.metrics(maxTopics, connections.getAsInt());
     }
 
     MetricsHistory.Reply history(MetricsHistory.Request request) {

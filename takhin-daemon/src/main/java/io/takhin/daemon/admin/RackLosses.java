@@ -1,7 +1,6 @@
 package io.takhin.daemon.admin;
 
 import io.takhin.common.admin.cluster.Health;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.ClusterView;
@@ -87,9 +86,6 @@ final class RackLosses {
     }
 
     private static String byRack(MetadataImage image) {
-        if (image.featureLevel() < FeatureLevel.METADATA_STANDBYS) {
-            return "after takhin cluster upgrade the voters are chosen by rack";
-        }
         return image.control().isPlaced()
                 ? "the cluster is choosing the voters by rack"
                 : "after takhin cluster balance the voters are chosen by rack";

@@ -32,7 +32,7 @@ public final class Rejections {
                 AdminError.of(ErrorCode.USAGE, message).withHint("see the nodes with: takhin cluster info");
             case INVALID_CONFIG ->
                 AdminError.of(ErrorCode.USAGE, message).withHint("see the configs with: takhin topic describe TOPIC");
-            case CHANGE_UNDER_WAY ->
+            case CHANGE_IN_PROGRESS ->
                 AdminError.of(ErrorCode.CONFLICT, message).withHint("see its progress with: takhin members");
             case ALREADY_FORMATTED -> AdminError.of(ErrorCode.CONFLICT, message);
             case NOT_LEADER -> AdminError.of(ErrorCode.NO_LEADER, message);

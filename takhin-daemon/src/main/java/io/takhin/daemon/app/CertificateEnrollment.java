@@ -129,7 +129,8 @@ record CertificateEnrollment(
                 if (shown.isPresent() && shown.get().hash().equals(ticket.caHash())) {
                     var login = new Login(null, ServerTrust.of(shown.get().pem()));
                     try (var client = new HttpAdminClient(List.of(endpoint), login)) {
-                        return join(client, request).certificates();
+                        return client.call(SecurityMethods.JOIN, request, TIMEOUT)
+                                .certificates();
                     }
                 }
                 problems.append("; ").append(address).append(mismatch(shown));
@@ -153,20 +154,6 @@ record CertificateEnrollment(
         return shown.isPresent()
                 ? " presents another certificate authority"
                 : " has presented no certificate: it is starting, refuses connections, or does not use TLS";
-    }
-
-    private static NodeJoin.Reply join(HttpAdminClient client, NodeJoin.Request request) {
-        try {
-            return client.call(SecurityMethods.JOIN, request, TIMEOUT);
-        } catch (TakhinException e) {
-            if (e.error().code() != ErrorCode.USAGE) {
-                throw e;
-            }
-            // A member that supports only feature level 5 refuses a request with listeners.
-            var older = new NodeJoin.Request(
-                    request.token(), request.secret(), request.nodeId(), request.address(), request.publicKey(), null);
-            return client.call(SecurityMethods.JOIN, older, TIMEOUT);
-        }
     }
 
     /**

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,17 +50,26 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Locks the directory; creates it if it is missing.
+     * Checks the {@link DirectoryFormat} and locks the directory; creates it if it is missing.
      *
-     * @throws TakhinException with CONFLICT if another process has locked it, with STORAGE if it can't be used
+     * @throws TakhinException with REFUSED if it has another format, with CONFLICT if another process has locked it,
+     *     with STORAGE if it can't be used
      */
     static DataDirectory take(Path path) {
+        return take(path, true);
+    }
+
+    /** The directory of the Raft log is not {@code versioned}, because it has the format of its data directory. */
+    private static DataDirectory take(Path path, boolean versioned) {
         try {
+            if (versioned) {
+                DirectoryFormat.require(path);
+            }
             OwnerOnly.fromNowOn();
             createDirectories(path.toAbsolutePath());
             var channel = FileChannel.open(
                     path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            return take(path, channel);
+            return take(path, channel, versioned);
         } catch (AccessDeniedException e) {
             throw denied(path, e);
         } catch (FileAlreadyExistsException e) {
@@ -69,7 +79,7 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static DataDirectory take(Path path, FileChannel channel) throws IOException {
+    private static DataDirectory take(Path path, FileChannel channel, boolean versioned) throws IOException {
         try {
             var lock = tryLock(channel);
             if (lock == null) {
@@ -81,6 +91,9 @@ final class DataDirectory implements AutoCloseable {
             channel.truncate(0);
             var pid = Long.toString(ProcessHandle.current().pid()) + "\n";
             channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
+            if (versioned) {
+                DirectoryFormat.mark(path);
+            }
             var directory = new DataDirectory(path, channel, lock);
             directory.lockRaftLog();
             return directory;
@@ -104,6 +117,15 @@ final class DataDirectory implements AutoCloseable {
         int count = channel.read(bytes, 0);
         var text = count <= 0 ? "" : new String(bytes.array(), 0, count, StandardCharsets.US_ASCII).strip();
         return text.isEmpty() ? "unknown" : text;
+    }
+
+    /**
+     * Whether an entry may be in a directory that counts as empty. File systems create lost+found in the root of a new
+     * disk.
+     */
+    static boolean isPermanent(Path entry) {
+        return Stream.of(LOCK, DirectoryFormat.FILE, DirectoryFormat.FILE + ".tmp", "lost+found")
+                .anyMatch(entry::endsWith);
     }
 
     /** The error for a file that this user may not read or write. */
@@ -173,7 +195,7 @@ final class DataDirectory implements AutoCloseable {
     private void lockRaftLog() {
         var link = NodeVolumes.raft(path);
         if (raftLog == null && Files.isSymbolicLink(link) && Files.isDirectory(link)) {
-            raftLog = take(link);
+            raftLog = take(link, false);
         }
     }
 

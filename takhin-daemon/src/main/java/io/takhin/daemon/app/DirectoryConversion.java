@@ -9,7 +9,6 @@ import io.takhin.daemon.cluster.apply.InitialSnapshots;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.Producers;
@@ -93,7 +92,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
      * @throws IOException if a log can't be opened or written; the node can still be started standalone
      */
     Converted run(String wanted, String address) throws IOException {
-        DurableFiles.deleteTree(data.resolve("checkpoint"));
+        DurableFiles.deleteTree(data.resolve("snapshots"));
         RaftVolume.clear(data);
         RaftVolume.link(data, configuration.raft().dir());
         var image = image(DirectBootstrap.commands(data), wanted);
@@ -102,7 +101,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         var store = new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), LogOptions.rules(configuration));
         try (store) {
             store.open(image.topics(), (_, _) -> {});
-            var producers = recover(store, image.featureLevel());
+            var producers = recover(store);
             reached.accept(Step.LOGS_RECOVERED);
             InitialSnapshots.write(data, ids, TERM, image, new Replicas(store), producers);
             reached.accept(Step.SNAPSHOTS_WRITTEN);
@@ -123,7 +122,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         reached.accept(Step.COMMANDS_DELETED);
     }
 
-    private Map<PartitionId, Producers> recover(KafkaReplicaStore store, int featureLevel) throws IOException {
+    private Map<PartitionId, Producers> recover(KafkaReplicaStore store) throws IOException {
         for (var partition : store.partitions()) {
             var log = store.log(partition).orElseThrow();
             log.flush();
@@ -131,7 +130,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         }
         var producers = new HashMap<PartitionId, Producers>();
         ProducerSnapshot.in(data)
-                .recover(store, featureLevel, configuration.storage().producerIdExpiry(), System.currentTimeMillis())
+                .recover(store, configuration.storage().producerIdExpiry(), System.currentTimeMillis())
                 .forEach((partition, state) -> producers.put(partition, state.producers()));
         return producers;
     }
@@ -141,7 +140,6 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         try (var log = FileCommandLog.open(commands)) {
             image = CommandReplay.image(log);
         }
-        FeatureLevel.requireOldest(image.featureLevel(), !image.topics().isEmpty());
         int groups = DataGroups.of(configuration.raft(), 1, Runtime.getRuntime().availableProcessors());
         if (image.dataGroups() == 0) {
             // The node stopped before it stored a cluster id.

@@ -23,7 +23,7 @@ final class DirectoryOwner {
      * accepted.
      *
      * @param command the command that changes the directory, for the hint
-     * @throws TakhinException with REFUSED
+     * @throws TakhinException with REFUSED, also if the directory has another {@link DirectoryFormat}
      */
     static void require(Path data, String command) throws IOException {
         if (!Files.isDirectory(data)) {
@@ -45,6 +45,8 @@ final class DirectoryOwner {
     private static UserPrincipal user(Path data) throws IOException {
         Path probe;
         try {
+            // Not even the probe may be written to a directory of another format.
+            DirectoryFormat.require(data);
             probe = Files.createTempFile(data, "owner-", "");
         } catch (AccessDeniedException e) {
             probe = Files.createTempFile("takhin-", "");

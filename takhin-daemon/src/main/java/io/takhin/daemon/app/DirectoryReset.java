@@ -25,7 +25,7 @@ public final class DirectoryReset {
             "meta",
             "raft",
             "raft-removed",
-            "checkpoint",
+            "snapshots",
             "node.json",
             "peers.json",
             "groups.json",
@@ -38,9 +38,6 @@ public final class DirectoryReset {
 
     private static final String RECOVERY_PREFIX = "before-recovery-";
     private static final String TEMPORARY_SUFFIX = ".tmp";
-
-    /** File systems create this in the root of a new disk. */
-    private static final String LOST_AND_FOUND = "lost+found";
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryReset.class);
 
@@ -129,8 +126,8 @@ public final class DirectoryReset {
     /** Called before the directory is locked, which creates a file in it. */
     private static void requireNode(Path directory) throws IOException {
         try (var entries = Files.list(directory)) {
-            var foreign = entries.map(DirectoryReset::name)
-                    .filter(name -> !name.equals(DataDirectory.LOCK) && !name.equals(LOST_AND_FOUND))
+            var foreign = entries.filter(entry -> !DataDirectory.isPermanent(entry))
+                    .map(DirectoryReset::name)
                     .sorted(Comparator.comparing(DirectoryReset::isOwn).reversed())
                     .findFirst()
                     .filter(name -> !isOwn(name));

@@ -96,7 +96,8 @@ public final class DirectoryRestore {
         DirectoryOwner.require(directory, "backup restore");
         if (Files.exists(directory)) {
             try (var entries = Files.list(directory)) {
-                var other = entries.filter(entry -> !isForeign(entry)).findFirst();
+                var other = entries.filter(entry -> !DataDirectory.isPermanent(entry))
+                        .findFirst();
                 if (other.isPresent() && !UnfinishedRestore.isIn(directory)) {
                     throw TakhinException.of(
                                     ErrorCode.REFUSED,
@@ -223,13 +224,9 @@ public final class DirectoryRestore {
     private static MetadataImage metadata(
             String cluster, Node node, BackupMetadata saved, List<SecurityChange> protection) {
         var image = accepted(MetadataImage.EMPTY, new MetadataCommand.FormatCluster(cluster, node.dataGroups()));
-        // An upgraded cluster keeps users whose names the newest feature level reserves.
-        image = accepted(image, new MetadataCommand.RaiseFeatureLevel(FeatureLevel.OLDEST, null));
-        for (var change : RestoredSecurity.users(saved)) {
-            image = accepted(image, new MetadataCommand.ChangeSecurity(change, SaltSecret.draw()));
-        }
         image = accepted(image, new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null));
-        for (var change : Stream.concat(protection.stream(), RestoredSecurity.access(saved).stream())
+        for (var change : Stream.of(RestoredSecurity.users(saved), protection, RestoredSecurity.access(saved))
+                .flatMap(List::stream)
                 .toList()) {
             image = accepted(image, new MetadataCommand.ChangeSecurity(change, SaltSecret.draw()));
         }
@@ -262,16 +259,11 @@ public final class DirectoryRestore {
         };
     }
 
-    /** File systems create lost+found in the root of a new disk. */
-    private static boolean isForeign(Path entry) {
-        return entry.endsWith(DataDirectory.LOCK) || entry.endsWith("lost+found");
-    }
-
     private static void empty(Path directory) throws IOException {
         RaftVolume.clear(directory);
         try (var entries = Files.list(directory)) {
             for (var entry : entries.toList()) {
-                if (!isForeign(entry)) {
+                if (!DataDirectory.isPermanent(entry)) {
                     DurableFiles.deleteTree(entry);
                 }
             }

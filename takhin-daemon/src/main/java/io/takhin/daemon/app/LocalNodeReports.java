@@ -83,8 +83,8 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     }
 
     @Override
-    public NodeMetrics metrics(int topicsMax, int adminConnections) {
-        return metrics.read(topicsMax, adminConnections);
+    public NodeMetrics metrics(int maxTopics, int adminConnections) {
+        return metrics.read(maxTopics, adminConnections);
     }
 
     @Override

@@ -135,7 +135,7 @@ final class RaftBootstrap implements AutoCloseable {
     boolean mustWait(Path data) throws IOException {
         RemovedMark.refuse(data);
         var identity = NodeIdentity.of(data);
-        return identity.map(known -> known.stage() == NodeIdentity.Stage.ASKING)
+        return identity.map(known -> known.stage() == NodeIdentity.Stage.AWAITING_ADMISSION)
                 .orElseGet(() -> !Set.of(configuration.node().id())
                         .equals(settings.voters().keySet()));
     }

@@ -73,7 +73,7 @@ final class RaftVolume {
 
     /** Whether the node may have acknowledged entries in its Raft log. */
     private static boolean isUsed(Path data) throws IOException {
-        var snapshots = data.resolve("checkpoint");
+        var snapshots = data.resolve("snapshots");
         if (Files.isDirectory(snapshots)) {
             // A restored or converted node has snapshots before its first start.
             try (var found =

@@ -48,7 +48,7 @@ record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, bo
                         .withHint("continue it with --to " + Instant.ofEpochMilli(found.timeMs)
                                 + ", or delete the directory");
             }
-            DurableFiles.deleteTree(directory.resolve("checkpoint"));
+            DurableFiles.deleteTree(directory.resolve("snapshots"));
             RaftVolume.clear(directory);
             if (found.skipsDamage) {
                 DurableFiles.deleteTree(directory.resolve("logs"));

@@ -1,13 +1,13 @@
 package io.takhin.daemon.backup;
 
 import io.takhin.common.admin.metrics.BackupProgress;
+import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.DamagedObjectException;
 import io.takhin.common.backup.FullCopy;
-import io.takhin.common.backup.Manifest;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.WriterMarker;
@@ -108,6 +108,7 @@ final class BackupSession {
     BackupSession(Cluster cluster, Settings settings) throws IOException {
         this.cluster = cluster;
         this.settings = settings;
+        BackupFormat.refuseEarlier(settings.store);
         var catalog = Catalog.read(settings.store, cluster.clusterId());
         var known = new TreeSet<>(cluster.writers());
         this.id = WriterMarker.idAfter(
@@ -123,7 +124,7 @@ final class BackupSession {
         var earlier =
                 registered.stream().filter(other -> !other.equals(id)).sorted().toList();
         try {
-            store.putMarker(new WriterMarker(Manifest.VERSION, id, earlier, settings.origin, true));
+            store.putMarker(new WriterMarker(BackupFormat.VERSION, id, earlier, settings.origin, true));
             ancestry.supersede(settings.store, catalog);
         } catch (IOException e) {
             freeSpace(start.newest(), e);

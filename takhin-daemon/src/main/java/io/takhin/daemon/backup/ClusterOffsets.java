@@ -5,7 +5,6 @@ import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.backup.write.Cut;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.config.ConfigEntry;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorLink;
@@ -67,8 +66,7 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
                         .filter(extent -> Objects.equals(wanted.get(extent.id()), extent.dataGroup()))
                         .forEach(extent -> found.put(extent.id(), extent));
             } catch (IOException e) {
-                problems.add("node " + node + " did not report its offsets: "
-                        + (isOlder(node) ? "it runs an earlier release" : e.getMessage()));
+                problems.add("node " + node + " did not report its offsets: " + e.getMessage());
             }
         });
         var extents = wanted.keySet().stream()
@@ -112,11 +110,6 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
                 : OptionalInt.empty();
     }
 
-    private boolean isOlder(int id) {
-        return backend.cluster().nodes().stream()
-                .anyMatch(node -> node.id() == id && node.featureLevel() == FeatureLevel.OLDEST);
-    }
-
     @Override
     public Cut describe(MetadataImage image, List<Cut.Extent> extents, List<String> problems) {
         long term = backend.admin().leaders().groups().stream()
@@ -153,7 +146,7 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
                 users,
                 security.superusers(),
                 security.acls(),
-                security.clientQuotas().stream().map(ClientQuota::view).toList(),
+                security.quotas().stream().map(ClientQuota::view).toList(),
                 names(image, topic -> topic.mirror() != null && !MirrorLink.RESTORE.equals(topic.mirror())),
                 names(image, topic -> MirrorLink.RESTORE.equals(topic.mirror())));
     }

@@ -97,7 +97,7 @@ record ClusterStatus(
                 reported.map(known -> known.featureLevels().newest()).orElse(0),
                 reported.map(NodeStatus::listeners).orElse(Map.of()),
                 reported.map(NodeStatus::rack).orElse(""),
-                reported.map(NodeStatus::listenerSecurity).orElse(Map.of()));
+                reported.map(NodeStatus::security).orElse(Map.of()));
     }
 
     /** Problems of other nodes, and connection problems between nodes. */

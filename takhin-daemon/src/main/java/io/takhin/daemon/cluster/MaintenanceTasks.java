@@ -6,7 +6,6 @@ import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.file.FreeSpaceGuard;
@@ -183,10 +182,8 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                     .eviction()
                     .ifPresent(command -> onEachLed(group -> {
                         var image = group.machine().image();
-                        if (image.featureLevel() >= FeatureLevel.PRODUCER_EVICTION
-                                && image.partitions()
-                                        .anyMatch(
-                                                id -> image.producers(id).anySilentSince(command.shortenBeforeMs()))) {
+                        if (image.partitions()
+                                .anyMatch(id -> image.producers(id).anySilentSince(command.shortenBeforeMs()))) {
                             var _ = group.client()
                                     .command(DataGroup.toBytes(command), TIMEOUT)
                                     .join();

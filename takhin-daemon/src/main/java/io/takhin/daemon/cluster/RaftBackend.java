@@ -384,7 +384,7 @@ public final class RaftBackend implements Backend {
 
     @Override
     public Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
-        // Retention of no partitions has no effect, and nodes of every supported feature level apply it.
+        // Retention of no partitions has no effect.
         var nothing = new DataCommand.Retain(List.of());
         return groups.data().stream()
                 .filter(group -> group.leads() && groups.serves(group) && !group.isGivenUp())

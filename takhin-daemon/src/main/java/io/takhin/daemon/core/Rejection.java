@@ -53,7 +53,7 @@ public record Rejection(Reason reason, String message, List<InvalidRecord> inval
         /** The cluster already has another id. */
         ALREADY_FORMATTED,
         /** Another membership change is in progress. */
-        CHANGE_UNDER_WAY,
+        CHANGE_IN_PROGRESS,
         /** The request itself is invalid. */
         INVALID_REQUEST,
         /** This node is not the leader for the request. */

@@ -30,7 +30,6 @@ record ClusterFormat(DirectPorts ports) {
                     "there are partition logs but no metadata for them; restore the directory meta from a"
                             + " backup, or move the directory logs away to create a new cluster");
         }
-        FeatureLevel.requireOldest(image.featureLevel(), !image.topics().isEmpty());
         var existing = isNew ? new IdSource().draw().toString() : image.clusterId();
         accept(new FormatCluster(clusterId.isEmpty() ? existing : clusterId, 1));
         if (image.featureLevel() == FeatureLevel.UNSET) {

@@ -131,7 +131,6 @@ public final class DirectBackend implements Backend {
         ports.producers()
                 .recover(
                         ports.logs(),
-                        metadata().featureLevel(),
                         settings.expiry().producers(),
                         ports.clock().millis())
                 .forEach((id, state) ->

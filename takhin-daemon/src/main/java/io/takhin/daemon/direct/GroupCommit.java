@@ -171,7 +171,7 @@ final class GroupCommit {
             case TopicCreated(var topic) -> Optional.of(topic);
             case PartitionsAdded added -> after.topic(added.id());
             case ConfigsReplaced replaced -> Optional.empty();
-            case MetadataEvent.TopicRegrouped regrouped -> Optional.empty();
+            case MetadataEvent.PartitionsHandedOver _ -> Optional.empty();
             case MetadataEvent.TopicPromoted promoted -> Optional.empty();
             case MetadataEvent.ReplicationFactorChanged changed -> Optional.empty();
             case TopicDeleted deleted -> Optional.empty();

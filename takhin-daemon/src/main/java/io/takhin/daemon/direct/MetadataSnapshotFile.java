@@ -25,12 +25,12 @@ import java.util.List;
  * line 2…    one event each, as JSON
  * </pre>
  *
- * @param path {@code <index, 20 digits>.checkpoint}
+ * @param path {@code <index, 20 digits>.snapshot}
  * @param index index of the last command included
  */
 record MetadataSnapshotFile(Path path, long index) {
 
-    private static final String SUFFIX = ".checkpoint";
+    private static final String SUFFIX = ".snapshot";
     private static final int FORMAT = 1;
 
     /**

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>u32 CRC32C of the rest | JSON: {"version": 1, "workers": [a {@link DataSnapshot} for each append worker]}</pre>
  *
- * <p>The file is disposable. Without it, as in a directory of the previous release, all batches whose timestamps are
- * more recent than the expiry of producers are replayed. Thread-safe, but only one thread may write at a time.
+ * <p>The file is disposable. Without it, all batches whose timestamps are more recent than the expiry of producers are
+ * replayed. Thread-safe, but only one thread may write at a time.
  *
  * @param file the file in the data directory
  */
@@ -65,8 +65,8 @@ public record ProducerSnapshot(Path file) {
         for (var image : images) {
             var used = used(image);
             all.addAll(used);
-            workers.add(
-                    new DataSnapshot(image.group(), DataSnapshot.partitions(image, used), image.featureLevel(), null));
+            workers.add(new DataSnapshot(
+                    image.group(), DataSnapshot.partitions(image, used), image.featureLevel(), Map.of()));
         }
         var failures = logs.flush(all);
         if (!failures.isEmpty()) {
@@ -94,7 +94,7 @@ public record ProducerSnapshot(Path file) {
      * @param expiry how long idle producers are remembered
      * @param nowMs the time that replayed producers were last seen, in ms since the epoch
      */
-    public Map<PartitionId, PartitionState> recover(ReplicaStore logs, int featureLevel, Duration expiry, long nowMs) {
+    public Map<PartitionId, PartitionState> recover(ReplicaStore logs, Duration expiry, long nowMs) {
         var saved = read();
         var states = new ConcurrentHashMap<PartitionId, PartitionState>();
         logs.forEach(logs.partitions(), id -> {
@@ -113,7 +113,7 @@ public record ProducerSnapshot(Path file) {
                                 .offset();
                 producers = from < 0
                         ? Producers.NONE
-                        : replay(log, from, known.orElse(PartitionState.EMPTY).producers(), featureLevel, nowMs);
+                        : replay(log, from, known.orElse(PartitionState.EMPTY).producers(), nowMs);
             } catch (IOException e) {
                 // An outdated state would refuse the next batches. Unknown producers continue with any sequence number.
                 producers = Producers.NONE;
@@ -157,8 +157,7 @@ public record ProducerSnapshot(Path file) {
         }
     }
 
-    private static Producers replay(ReplicaLog log, long from, Producers known, int featureLevel, long nowMs)
-            throws IOException {
+    private static Producers replay(ReplicaLog log, long from, Producers known, long nowMs) throws IOException {
         var producers = known;
         for (long next = from; next < log.endOffset(); ) {
             var outcome = log.read(new ReadRequest(next, READ_BYTES, true, Isolation.READ_UNCOMMITTED));
@@ -173,7 +172,7 @@ public record ProducerSnapshot(Path file) {
             }
             for (var header : BatchHeader.readAll(bytes)) {
                 long base = bytes.getLong(header.position());
-                producers = producers.with(header, base, nowMs, featureLevel);
+                producers = producers.with(header, base, nowMs);
                 next = base + header.lastOffsetDelta() + 1;
             }
         }

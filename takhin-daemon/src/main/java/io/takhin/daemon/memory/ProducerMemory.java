@@ -1,7 +1,6 @@
 package io.takhin.daemon.memory;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.DataCommand;
@@ -54,13 +53,6 @@ public final class ProducerMemory {
                 : ProducerEviction.plan(groups.get(), used - limit.bytesMax() / 100 * TARGET_PERCENT);
     }
 
-    /**
-     * How long a data group remembers idle producers now: less than usual if there are many and it can't evict them.
-     */
-    public Duration expiry(DataGroupImage group, Duration usual) {
-        return group.featureLevel() >= FeatureLevel.PRODUCER_EVICTION ? usual : limit.expiry(usual);
-    }
-
     /** Why a client's batches can't be proposed: they have a new producer, and there is no memory for it. */
     public Optional<Rejection> refusal(DataGroupImage group, PartitionId partition, ByteBuffer batches) {
         if (group.producerBytes(partition) < PARTITION_BYTES_MIN || limit.allows(0, false)) {
@@ -82,8 +74,8 @@ public final class ProducerMemory {
      *
      * @param nowMs the time, in ms since the epoch
      */
-    public Optional<DataCommand.ForgetProducers> expired(DataGroupImage group, Duration usual, long nowMs) {
-        long before = nowMs - expiry(group, usual).toMillis();
+    public Optional<DataCommand.ForgetProducers> expired(DataGroupImage group, Duration expiry, long nowMs) {
+        long before = nowMs - expiry.toMillis();
         return group.partitions().anyMatch(id -> group.producers(id).anySilentSince(before))
                 ? Optional.of(new DataCommand.ForgetProducers(before))
                 : Optional.empty();

@@ -39,7 +39,7 @@ public final class StateLimit {
     /** From this usage on, the health warns. */
     private static final int WARN_PERCENT = 70;
 
-    /** How far the state may exceed the limit: after a restart with a smaller heap, or of an older release. */
+    /** How far the state may exceed the limit after a restart with a smaller heap. */
     private static final int EXCESS_FACTOR = 3;
 
     /** How long unused state is kept while there is much. Longer than clients retry, and than most transactions. */

@@ -8,11 +8,11 @@ import io.takhin.daemon.core.metadata.MetadataEvent.ConfigsReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.FeatureLevelRaised;
 import io.takhin.daemon.core.metadata.MetadataEvent.PartitionsAdded;
+import io.takhin.daemon.core.metadata.MetadataEvent.PartitionsHandedOver;
 import io.takhin.daemon.core.metadata.MetadataEvent.ProducerIdsAllocated;
 import io.takhin.daemon.core.metadata.MetadataEvent.SecurityReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.TopicCreated;
 import io.takhin.daemon.core.metadata.MetadataEvent.TopicDeleted;
-import io.takhin.daemon.core.metadata.MetadataEvent.TopicRegrouped;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.metadata.MetadataStore;
@@ -105,7 +105,7 @@ public final class ChronicleMetadataStore implements MetadataStore {
 
     private static MetadataImage image(CleanMark mark, List<TopicState> topics) {
         var events = new ArrayList<MetadataEvent>();
-        events.add(new FeatureLevelRaised(Math.max(FeatureLevel.UNSET, mark.featureLevel())));
+        events.add(new FeatureLevelRaised(mark.featureLevel()));
         events.add(new ClusterFormatted(mark.clusterId(), mark.dataGroups()));
         events.add(new ProducerIdsAllocated(mark.nextProducerId(), 0));
         events.add(new ControlReplaced(mark.control()));
@@ -194,7 +194,8 @@ public final class ChronicleMetadataStore implements MetadataStore {
         switch (event) {
             case TopicCreated(var topic) -> put(after, topic);
             case PartitionsAdded added -> put(after, after.topic(added.id()).orElseThrow());
-            case TopicRegrouped(var id, var _) -> put(after, after.topic(id).orElseThrow());
+            case PartitionsHandedOver(var id, var _) ->
+                put(after, after.topic(id).orElseThrow());
             case MetadataEvent.ReplicationFactorChanged(var id, var _) ->
                 put(after, after.topic(id).orElseThrow());
             case ConfigsReplaced(var id, var configs) ->

@@ -3,7 +3,6 @@ package io.takhin.daemon.metadata;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
-import io.takhin.common.json.JsonName;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.security.SecurityState;
@@ -45,8 +44,7 @@ record CleanMark(
         long capacity,
         long digest,
         int featureLevel,
-        @JsonName("checkpoint") long snapshot)
-        implements JsonName.Enabled {
+        long snapshot) {
 
     private static final String NAME = "CLEAN";
     /** More than the maximum size of all users and ACLs. */

@@ -140,13 +140,13 @@ public final class MetricsReader implements AutoCloseable {
         return lags.history().since(group, sinceMs);
     }
 
-    /** Reads the metrics. With more than {@code topicsMax} topics, includes those with the most traffic. */
-    public NodeMetrics read(int topicsMax, int adminConnections) {
+    /** Reads the metrics. With more than {@code maxTopics} topics, includes those with the most traffic. */
+    public NodeMetrics read(int maxTopics, int adminConnections) {
         var image = state.metadata();
         meters.prune(image);
         var view = state.cluster();
         var measured = lags.view();
-        var shown = busiest(image, topicsMax).map(this::topic).toList();
+        var shown = busiest(image, maxTopics).map(this::topic).toList();
         return new NodeMetrics(
                 Integer.toString(view.nodeId()),
                 node.version(),
@@ -193,9 +193,9 @@ public final class MetricsReader implements AutoCloseable {
     }
 
     /** The topics with the most traffic. The state of their partitions is not needed to find them. */
-    private Stream<TopicState> busiest(MetadataImage image, int topicsMax) {
+    private Stream<TopicState> busiest(MetadataImage image, int maxTopics) {
         record Traffic(long bytes, TopicState topic) {}
-        if (image.topics().size() <= topicsMax) {
+        if (image.topics().size() <= maxTopics) {
             return image.topics().stream();
         }
         return image.topics().stream()
@@ -203,7 +203,7 @@ public final class MetricsReader implements AutoCloseable {
                 .sorted(Comparator.comparingLong(Traffic::bytes)
                         .reversed()
                         .thenComparing(traffic -> traffic.topic().name()))
-                .limit(topicsMax)
+                .limit(maxTopics)
                 .map(Traffic::topic);
     }
 

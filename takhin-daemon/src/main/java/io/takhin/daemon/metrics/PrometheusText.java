@@ -41,7 +41,7 @@ public final class PrometheusText {
         if (metrics.backup() != null) {
             writer.backup(metrics.backup(), metrics);
         }
-        writer.mirrors(metrics.mirrorLags());
+        writer.mirrors(metrics.mirrors());
         writer.process(metrics.process());
         writer.memory(metrics.memory());
         return writer.text.toString();
@@ -93,13 +93,11 @@ public final class PrometheusText {
             text.add(Metric.LAG_SECONDS, lag.ageMs() / MS_PER_SECOND, lag.group(), lag.topic());
         }
         text.add(Metric.LAG_LEFT_OUT, metrics.consumerLagLeftOut());
-        if (metrics.shareRecords() != null) {
-            each(
-                    Metric.SHARE_RECORDS,
-                    metrics.shareRecords(),
-                    NodeMetrics.ShareRecords::event,
-                    NodeMetrics.ShareRecords::count);
-        }
+        each(
+                Metric.SHARE_RECORDS,
+                metrics.shareRecords(),
+                NodeMetrics.ShareRecords::event,
+                NodeMetrics.ShareRecords::count);
     }
 
     private void topics(NodeMetrics metrics) {
@@ -139,8 +137,8 @@ public final class PrometheusText {
         raft(Metric.RAFT_PENDING, groups, RaftGroup::pending);
         raft(Metric.RAFT_COPIED, groups, RaftGroup::copiedBytes);
         var snapshotted =
-                groups.stream().filter(group -> group.checkpointAtMs() > 0).toList();
-        raft(Metric.RAFT_SNAPSHOT, snapshotted, group -> group.checkpointAtMs() / MS_PER_SECOND);
+                groups.stream().filter(group -> group.snapshotAtMs() > 0).toList();
+        raft(Metric.RAFT_SNAPSHOT, snapshotted, group -> group.snapshotAtMs() / MS_PER_SECOND);
         for (var group : groups) {
             for (var follower : group.followers()) {
                 text.add(Metric.RAFT_FOLLOWER_LAG, follower.lagEntries(), group.name(), follower.nodeId());
@@ -160,7 +158,7 @@ public final class PrometheusText {
     }
 
     private void backup(BackupMetrics backup, NodeMetrics metrics) {
-        var progress = backup.restorePoints();
+        var progress = backup.progress();
         // Without a restore point, nothing since the start can be restored.
         text.add(Metric.BACKUP_AGE, (progress.ageMs() < 0 ? metrics.uptimeMs() : progress.ageMs()) / MS_PER_SECOND);
         text.add(Metric.BACKUP_REHEARSED, progress.rehearsedMs() / MS_PER_SECOND);

@@ -29,10 +29,10 @@ public interface NodeReports {
     /**
      * The node's counters and current state.
      *
-     * @param topicsMax maximum number of topics, the busiest ones first
+     * @param maxTopics maximum number of topics, the busiest ones first
      * @param adminConnections the number of connected admin clients
      */
-    NodeMetrics metrics(int topicsMax, int adminConnections);
+    NodeMetrics metrics(int maxTopics, int adminConnections);
 
     /** What happened on the node in the last hour, after a time in ms since the epoch. */
     MetricsHistory.Reply history(long sinceMs);

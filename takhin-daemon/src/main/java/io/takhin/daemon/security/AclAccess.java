@@ -47,10 +47,7 @@ public final class AclAccess implements AccessControl {
         if (!state.acls().equals(rules.state.acls())) {
             acls.load(state.acls());
         }
-        var superusers = new HashSet<>(state.superusers());
-        // A user with such a name may be from before the names were reserved. The provider must not inherit its power.
-        superusers.removeIf(principal -> principal.startsWith(Acl.USER + Acl.PROVIDER_PREFIX));
-        rules = new Rules(state, superusers);
+        rules = new Rules(state, new HashSet<>(state.superusers()));
         known = true;
     }
 

@@ -46,6 +46,7 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,6 @@ class AccessIT {
     @BeforeEach
     void start() throws IOException {
         admin = AdminSetup.usual();
-        admin.backend.raiseFeatureLevel();
         admin.topic("payroll", 1);
         change(new AlterUser("mallory", new ScramPasswords().derive("secret").join(), List.of(), null));
         change(new SetAuthorization(Authorization.ENFORCE));
@@ -319,10 +319,11 @@ class AccessIT {
         change(new AddJoinToken(ofNode4.id(), new JoinToken(4, ofNode4.hash(), 0, FAR_MS)));
         change(new AddJoinToken(expired.id(), new JoinToken(5, expired.hash(), 0, 1)));
 
+        var listeners = new NodeJoin.Listeners("", Map.of(), Map.of());
         for (var request : List.of(
-                new NodeJoin.Request(ofNode4.id(), ofNode4.secret(), 5, "db5:7000", new byte[1], null),
-                new NodeJoin.Request(ofNode4.id(), expired.secret(), 4, "db4:7000", new byte[1], null),
-                new NodeJoin.Request(expired.id(), expired.secret(), 5, "db5:7000", new byte[1], null))) {
+                new NodeJoin.Request(ofNode4.id(), ofNode4.secret(), 5, "db5:7000", new byte[1], listeners),
+                new NodeJoin.Request(ofNode4.id(), expired.secret(), 4, "db4:7000", new byte[1], listeners),
+                new NodeJoin.Request(expired.id(), expired.secret(), 5, "db5:7000", new byte[1], listeners))) {
             // When
             var refused = error(() -> admin.client.call(SecurityMethods.JOIN, request, TIMEOUT));
 

@@ -5,7 +5,6 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -145,7 +144,7 @@ public final class FakeBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions options) {
-        var outcome = SecurityMachine.decide(image.security(), change, "c2VjcmV0", FeatureLevel.NEWEST);
+        var outcome = SecurityMachine.decide(image.security(), change, "c2VjcmV0");
         if (!options.dryRun() && outcome instanceof Outcome.Done<SecurityState>) {
             apply(new MetadataCommand.ChangeSecurity(change, "c2VjcmV0"));
         }
@@ -366,11 +365,6 @@ public final class FakeBackend implements Backend {
             }
             case Decision.Rejected(var rejection) -> done(new Outcome.Rejected<>(rejection));
         };
-    }
-
-    /** Enables the features of this release, such as users. */
-    void raiseFeatureLevel() {
-        apply(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, ""));
     }
 
     private synchronized void apply(MetadataCommand command) {

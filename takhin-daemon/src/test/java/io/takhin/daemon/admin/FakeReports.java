@@ -24,12 +24,12 @@ final class FakeReports implements NodeReports {
     }
 
     @Override
-    public NodeMetrics metrics(int topicsMax, int adminConnections) {
+    public NodeMetrics metrics(int maxTopics, int adminConnections) {
         return new NodeMetrics(
                 "1",
                 "1.2.3",
                 0,
-                topicsMax,
+                maxTopics,
                 true,
                 new NodeMetrics.Connections(0, adminConnections, 0, 0),
                 new NodeMetrics.Appends(0, 0),
@@ -50,8 +50,8 @@ final class FakeReports implements NodeReports {
                 0,
                 null,
                 List.of(),
-                null,
-                null);
+                List.of(),
+                List.of());
     }
 
     @Override

@@ -23,7 +23,7 @@ class RackLossesTest {
     void warnsOfTheRackThatHoldsTheMajorityOfTheMetadata() {
         assertEquals(
                 List.of("the loss of rack a would stop the whole cluster: it has 3 of the 5 voters of the metadata;"
-                        + " after takhin cluster upgrade the voters are chosen by rack"),
+                        + " after takhin cluster balance the voters are chosen by rack"),
                 warnings("aaabc", Set.of(), List.of(1, 4, 5)));
     }
 

@@ -118,8 +118,8 @@ class RecordReadHandlerTest {
         return MemoryRecords.withRecords(Compression.of(type).build(), records).buffer();
     }
 
-    private static Request request(String from, int recordsMax, @Nullable String key, int waitMs) {
-        return new Request("t", List.of(), OffsetSpec.parse(from), List.of(), recordsMax, key, waitMs, null, null);
+    private static Request request(String from, int maxRecords, @Nullable String key, int waitMs) {
+        return new Request("t", List.of(), OffsetSpec.parse(from), List.of(), maxRecords, key, waitMs, null, null);
     }
 
     private Reply read(Request request) {

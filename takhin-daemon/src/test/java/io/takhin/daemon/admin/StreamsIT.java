@@ -363,7 +363,6 @@ class StreamsIT {
     }
 
     private void limit(String name, double value) {
-        admin.backend.raiseFeatureLevel();
         var quota = new Quota("ANONYMOUS", null, null, Map.of(name, value));
         admin.client.call(SecurityMethods.QUOTA_ALTER, new QuotaAlter.Request(quota, List.of(), false), TIMEOUT);
     }

@@ -70,7 +70,7 @@ class CertificateEnrollmentTest {
     }
 
     @Test
-    void letsTheInsecureTheLocalAndTheOldClusterStart() throws IOException {
+    void letsTheInsecureTheLocalAndTheFormedClusterStart() throws IOException {
         // When
         prepare(Map.of("--id", "1", "--initial-voters", VOTERS, "--insecure", "true"));
         prepare(Map.of("--id", "1", "--initial-voters", "1@127.0.0.1:7000,2@localhost:7001"));

@@ -53,8 +53,8 @@ class CertificateRenewalIT {
         try (var cluster = new ClusterProcesses(directory, NODES)) {
             // Given
             start(cluster);
-            cluster.await("a CA", () -> status(cluster).authority() != null);
-            ca = String.valueOf(status(cluster).authority());
+            cluster.await("a CA", () -> status(cluster).ca() != null);
+            ca = String.valueOf(status(cluster).ca());
             var first = ports(cluster).collect(toMap(Function.identity(), this::presented));
             long start = System.nanoTime();
 

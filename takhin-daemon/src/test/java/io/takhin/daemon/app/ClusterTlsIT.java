@@ -28,7 +28,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -91,7 +91,7 @@ class ClusterTlsIT {
             // Then
             cluster.await("a third voter", () -> cluster.health(1).voters() == 3);
             cluster.await("node 3 serves clients", () -> cluster.health(3).ready());
-            var ca = String.valueOf(status(cluster, 1).authority());
+            var ca = String.valueOf(status(cluster, 1).ca());
             for (int id : new int[] {1, 3}) {
                 // Kafka's client compares the name in the certificate with the address.
                 produce(Map.of(
@@ -218,10 +218,8 @@ class ClusterTlsIT {
         try (var socket = new Socket(address[0], Integer.parseInt(address[1]))) {
             socket.setSoTimeout(1000);
             try {
-                socket.getOutputStream()
-                        .write(ByteBuffer.allocate(Long.BYTES)
-                                .putLong(0x7461_6B68_696E_0002L)
-                                .array());
+                // The preface of a connection, up to its version.
+                socket.getOutputStream().write("takhin".getBytes(StandardCharsets.US_ASCII));
                 return socket.getInputStream().read() < 0;
             } catch (SocketTimeoutException e) {
                 return false;

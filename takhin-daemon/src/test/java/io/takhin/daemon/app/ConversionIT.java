@@ -89,7 +89,7 @@ class ConversionIT {
             assertEquals(137, daemon.signal("KILL"));
         }
 
-        // When it starts without a snapshot of the producers, and then with one
+        // When it starts with the files of that release, and then with its own
         for (int start = 0; start < 2; start++) {
             try (var daemon = ServeProcess.start(data)) {
 

@@ -19,6 +19,7 @@ class DirectoryResetTest {
     private Path directory;
 
     private void create(String... files) throws IOException {
+        DirectoryFormat.mark(directory);
         for (var file : files) {
             var path = directory.resolve(file);
             Files.createDirectories(path.getParent());
@@ -28,7 +29,9 @@ class DirectoryResetTest {
 
     private List<String> content() throws IOException {
         try (var files = Files.list(directory)) {
-            return files.map(file -> String.valueOf(file.getFileName())).toList();
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -42,7 +45,7 @@ class DirectoryResetTest {
 
         // Then
         assertTrue(changed);
-        assertEquals(List.of("lock"), content());
+        assertEquals(List.of("format.json", "lock"), content());
     }
 
     @Test
@@ -84,6 +87,6 @@ class DirectoryResetTest {
 
         // Then
         assertTrue(changed);
-        assertEquals(List.of("lock"), content());
+        assertEquals(List.of("format.json", "lock"), content());
     }
 }

@@ -100,7 +100,7 @@ class DirectoryRestoreTest {
 
         // Then
         var group = new RaftGroupIds(restored.clusterId(), NODE.dataGroups()).data(0);
-        var snapshot = new SnapshotDirectory(directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA)).newest();
+        var snapshot = new SnapshotDirectory(directory.resolve("snapshots").resolve(RaftGroupIds.METADATA)).newest();
         assertTrue(MetadataGroup.imageOf(snapshot.orElseThrow().body()).nextProducerId() >= 100_000_000);
         assertTrue(OfflineLog.read(NodeVolumes.raft(directory).resolve(group.toString()))
                         .term()
@@ -175,8 +175,10 @@ class DirectoryRestoreTest {
         assertEquals(ErrorCode.BAD_DATA, refused.error().code());
         try (var left = Files.list(directory)) {
             assertEquals(
-                    List.of("lock"),
-                    left.map(file -> String.valueOf(file.getFileName())).toList());
+                    List.of("format.json", "lock"),
+                    left.map(file -> String.valueOf(file.getFileName()))
+                            .sorted()
+                            .toList());
         }
     }
 
@@ -342,23 +344,13 @@ class DirectoryRestoreTest {
         RestoreRehearsal.run(directory, stored(later).get(), _ -> {});
     }
 
-    @Test
-    void restoresAUserOfAnUpgradedClusterWhoseNameIsNowReserved() throws IOException {
-        // Given
-        users.add(new BackupMetadata.User("oidc:alice", "SCRAM-SHA-256", "c2FsdA==", "a2V5", "a2V5", 4096));
-
-        // Then: the rehearsal compares the users
-        RestoreRehearsal.run(directory, stored().get(), _ -> {});
-    }
-
     private DirectoryRestore.Restored restore(BackupInput input) throws IOException {
         return DirectoryRestore.restore(directory, NODE, input, _ -> {});
     }
 
     private DataGroupImage image(String group) {
         try {
-            var snapshots =
-                    new SnapshotDirectory(directory.resolve("checkpoint").resolve(group));
+            var snapshots = new SnapshotDirectory(directory.resolve("snapshots").resolve(group));
             return DataGroup.imageOf(snapshots.newest().orElseThrow().body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

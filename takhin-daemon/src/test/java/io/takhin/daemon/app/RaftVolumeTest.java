@@ -27,6 +27,7 @@ class RaftVolumeTest {
     @BeforeEach
     void createDirectories() throws IOException {
         data = Files.createDirectory(directory.resolve("data"));
+        DirectoryFormat.mark(data);
         volume = Files.createDirectory(directory.resolve("volume"));
     }
 
@@ -68,7 +69,7 @@ class RaftVolumeTest {
     void refusesARestoredNodeWhoseLogIsMissing() throws IOException {
         // Given
         write(NodeIdentity.Stage.MEMBER);
-        Files.createDirectories(data.resolve("checkpoint/metadata/1_1"));
+        Files.createDirectories(data.resolve("snapshots/metadata/1_1"));
 
         // When
         var missing = refusal(volume);
@@ -100,6 +101,7 @@ class RaftVolumeTest {
         link(volume);
         Files.createDirectories(data.resolve("raft/group"));
         var copy = Files.createDirectory(directory.resolve("copy"));
+        DirectoryFormat.mark(copy);
         Files.createSymbolicLink(copy.resolve("raft"), Files.readSymbolicLink(data.resolve("raft")));
 
         // When

@@ -319,6 +319,7 @@ class ServeIT {
     void namesADamagedIdentityAsTheProblem() throws IOException, InterruptedException {
         // Given
         var data = Files.createDirectory(directory.resolve("data"));
+        DirectoryFormat.mark(data);
         var identity = Files.writeString(data.resolve("node.json"), "{\"nodeId\":1,\"cl");
 
         // When
@@ -355,6 +356,7 @@ class ServeIT {
             var unusable = ServeProcess.runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
             var fourth = directory.resolve("fourth");
             Files.writeString(Files.createDirectories(fourth.resolve("tls")).resolve("node.pem"), "no certificate");
+            DirectoryFormat.mark(fourth);
             var damaged = ServeProcess.runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 
             // Then

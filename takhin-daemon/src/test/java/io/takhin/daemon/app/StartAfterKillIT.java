@@ -77,7 +77,7 @@ class StartAfterKillIT {
             // Given
             cluster.startVoters(1);
             cluster.terminate(1);
-            var snapshots = cluster.data(1).resolve("checkpoint").resolve("metadata");
+            var snapshots = cluster.data(1).resolve("snapshots").resolve("metadata");
             for (var name : names(snapshots)) {
                 var file = snapshots.resolve(name);
                 var before = Snapshot.read(Files.readAllBytes(file));

@@ -7,15 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.backup.BackupCheck;
+import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.Gap;
 import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.ObjectRef;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.backup.write.GapLog;
 import io.takhin.common.backup.write.Upload;
 import io.takhin.common.error.TakhinException;
@@ -28,6 +31,7 @@ import io.takhin.daemon.port.Records;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -58,6 +62,42 @@ class BackupSessionTest {
     void start() throws IOException {
         cluster.create("orders", 2, false);
         restart();
+    }
+
+    @Test
+    void writesNothingToAStoreWithABackupOfAnEarlierBuild() throws IOException {
+        // Given
+        var old = new MemoryStore();
+        var marker = markOtherCluster(old, BackupFormat.VERSION - 1);
+
+        // When
+        var refused = assertThrows(TakhinException.class, () -> cluster.session(old, Optional.empty(), gaps));
+
+        // Then
+        assertTrue(refused.error().message().contains("was written by an earlier build"), refused::getMessage);
+        var keys = new HashSet<String>();
+        old.list("", object -> keys.add(object.key()));
+        assertEquals(Set.of(marker), keys);
+    }
+
+    @Test
+    void sharesAStoreWithAClusterOfANewerBuild() throws IOException {
+        // Given
+        markOtherCluster(memory, BackupFormat.VERSION + 1);
+
+        // When
+        restart();
+
+        // Then
+        assertEquals(List.of("a"), values(point("a")));
+    }
+
+    /** Returns the key of the marker. */
+    private static String markOtherCluster(MemoryStore target, int version) throws IOException {
+        var copy = new FullCopy("other", "00000001-0000000a", FullCopy.PLAIN);
+        new BackupStore(target, copy, Optional.empty())
+                .putMarker(new WriterMarker(version, copy.id(), List.of(), "", true));
+        return copy.control() + copy.id();
     }
 
     @Test

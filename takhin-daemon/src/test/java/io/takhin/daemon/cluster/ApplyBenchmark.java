@@ -6,7 +6,6 @@ import io.takhin.daemon.PathBenchmark;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendOrigin;
@@ -76,7 +75,7 @@ public class ApplyBenchmark extends PathBenchmark {
     /** Includes creating the entry's bytes, because received ones are used only once. */
     @Benchmark
     public byte[] applied() throws IOException {
-        return apply(entry.toBytes(FeatureLevel.NEWEST));
+        return apply(entry.toBytes());
     }
 
     private byte[] apply(ByteBuffer bytes) throws IOException {

@@ -12,7 +12,6 @@ import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -80,7 +79,7 @@ class DataGroupTest {
     private static Outcome<Appended> append(DataGroup group, long index, PartitionId partition, ByteBuffer batch)
             throws IOException {
         var entry = new AppendEntry(1000 + index, List.of(new AppendEntry.Item(partition, AppendOrigin.CLIENT, batch)));
-        var reply = group.apply(3, index, entry.toBytes(FeatureLevel.NEWEST).duplicate());
+        var reply = group.apply(3, index, entry.toBytes().duplicate());
         return AppendReply.read(ByteBuffer.wrap(reply), 1).getFirst();
     }
 
@@ -127,41 +126,6 @@ class DataGroupTest {
         assertEquals(Outcome.done(new Appended(2, 3, -1, 0, false)), newEpoch);
         assertEquals(Reason.PRODUCER_FENCED, Records.refused(fenced));
         assertEquals(Outcome.done(new Appended(3, 4, -1, 0, false)), next);
-    }
-
-    @Test
-    void readsAppendsAsThePreviousReleaseWroteThem() throws IOException {
-        // Given an entry of kind 1, which has no origin
-        var group = replica("a");
-        place(group, 1);
-        var batch = Records.idempotent(7, 0, 0, "one");
-        var entry = ByteBuffer.allocate(1 + 8 + 4 + 16 + 4 + 4 + batch.remaining())
-                .put((byte) 1)
-                .putLong(1000)
-                .putInt(1)
-                .putLong(TOPIC.id().mostSignificantBits())
-                .putLong(TOPIC.id().leastSignificantBits())
-                .putInt(0)
-                .putInt(batch.remaining())
-                .put(batch.duplicate())
-                .flip();
-
-        // When
-        var first = group.apply(3, 2, entry.duplicate());
-        var again = group.apply(3, 3, entry.duplicate());
-
-        // Then it is checked like one of a client
-        assertEquals(
-                Outcome.done(new Appended(0, 1, -1, 0, false)),
-                AppendReply.read(ByteBuffer.wrap(first), 1).getFirst());
-        assertEquals(
-                Outcome.done(new Appended(0, 1, -1, 0, true)),
-                AppendReply.read(ByteBuffer.wrap(again), 1).getFirst());
-        var written = new AppendEntry(1000, List.of(new AppendEntry.Item(PARTITION, AppendOrigin.CLIENT, batch)));
-        assertEquals(
-                entry,
-                written.toBytes(FeatureLevel.NEWEST).duplicate(),
-                "the previous release reads appends of clients");
     }
 
     @Test

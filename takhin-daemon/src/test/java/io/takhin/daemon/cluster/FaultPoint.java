@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * CALL before|after N        the Nth call of a partition log's or the store's method since the node was ready;
  *                            copy and installed are those appends and flushes that bring a leader's snapshot here,
  *                            counted from the start
- * checkpoint created SUFFIX a file of a data group's snapshots, as soon as the system reports it
+ * snapshot created SUFFIX a file of a data group's snapshots, as soon as the system reports it
  * raft deleted|created PREFIX a file of a data group's Raft log, likewise
  * </pre>
  */
@@ -68,8 +68,8 @@ final class FaultPoint {
         var group = new RaftGroupIds(RaftFixture.CLUSTER_ID, NodeProcess.DATA_GROUPS)
                 .data()
                 .getFirst();
-        if (what.equals("checkpoint")) {
-            watch(data.resolve("checkpoint").resolve("data-0"));
+        if (what.equals("snapshot")) {
+            watch(data.resolve("snapshots").resolve("data-0"));
         } else if (what.equals("raft")) {
             watch(data.resolve("raft").resolve(group.toString()).resolve("current"));
         }

@@ -29,7 +29,7 @@ class FaultPointIT {
      * Steps of the snapshot and the purge of the Raft log; copying a snapshot to a follower takes too long for the
      * build.
      */
-    private static final List<String> SOME = List.of("checkpoint created .tmp", "raft deleted log_");
+    private static final List<String> SOME = List.of("snapshot created .tmp", "raft deleted log_");
 
     private static final List<String> OTHERS = List.of(
             "copy after 2",
@@ -39,7 +39,7 @@ class FaultPointIT {
             "installed before 1",
             "flush before 1",
             "flush before 3",
-            "checkpoint created 1",
+            "snapshot created 1",
             "delete after 1",
             "trimTo before 2",
             "installed after 2",

@@ -10,7 +10,6 @@ import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -159,7 +158,7 @@ class HostileEntriesIT {
                 "a record that fills the heap",
                 new Attack(
                         node -> node.localRaftGroups().data(0).orElseThrow(),
-                        new AppendEntry(5, List.of(item)).toBytes(FeatureLevel.NEWEST),
+                        new AppendEntry(5, List.of(item)).toBytes(),
                         Reason.RECORD_TOO_LARGE));
         return attacks;
     }

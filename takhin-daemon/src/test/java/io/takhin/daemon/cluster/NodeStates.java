@@ -36,7 +36,7 @@ final class NodeStates {
 
     private static String of(Path node) {
         var bodies = new TreeMap<String, String>();
-        try (Stream<Path> groups = Files.list(node.resolve("checkpoint"))) {
+        try (Stream<Path> groups = Files.list(node.resolve("snapshots"))) {
             for (var group : groups.toList()) {
                 var name = String.valueOf(group.getFileName());
                 if (name.startsWith("data-")) {

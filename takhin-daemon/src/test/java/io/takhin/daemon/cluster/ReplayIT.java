@@ -47,7 +47,7 @@ class ReplayIT {
             done(first.append(partition, durable(batch("kept"))));
         }
         first.close();
-        delete(directory.resolve("checkpoint"));
+        delete(directory.resolve("snapshots"));
         var gate = new GatedReplicaStore();
 
         // When

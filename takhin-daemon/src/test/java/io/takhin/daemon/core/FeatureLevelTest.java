@@ -1,15 +1,12 @@
 package io.takhin.daemon.core;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.common.error.TakhinException;
-import io.takhin.common.security.Acl;
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.security.SecurityChange;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelTest {
@@ -18,35 +15,19 @@ class FeatureLevelTest {
             new MetadataCommand.ChangeSecurity(new SecurityChange.DeleteUser("alice"), "c2VjcmV0");
 
     @Test
-    void replaysWhatALogAcceptedBeforeItWasRaisedToTheOldestLevel() {
-        assertFalse(FeatureLevel.allows(FeatureLevel.UNSET, DELETE_USER));
-        for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
-            assertTrue(FeatureLevel.allows(level, DELETE_USER), "level " + level);
-        }
+    void aLogWithoutALevelAcceptsTheCommandsOfTheOldestOne() {
+        assertTrue(FeatureLevel.allows(FeatureLevel.UNSET, DELETE_USER));
     }
 
     @Test
-    void keepsAclsOfGroupsFromNodesThatWouldRejectThem() {
-        var acl = new Acl(
-                "Group:shop",
-                Acl.Permission.ALLOW,
-                Acl.Operation.READ,
-                Acl.ResourceType.TOPIC,
-                Acl.Pattern.LITERAL,
-                "orders",
-                Acl.ANY);
-        var command =
-                new MetadataCommand.ChangeSecurity(new SecurityChange.AlterAcls(List.of(acl), List.of()), "secret");
+    void refusesANewerLevelAndNamesItsRelease() {
+        // When
+        var refused = assertThrows(UnsupportedLevelException.class, () -> FeatureLevel.supported(99, "9.0.0"));
 
-        assertFalse(FeatureLevel.allows(FeatureLevel.OLDEST, command));
-        assertTrue(FeatureLevel.allows(FeatureLevel.IDENTITY_PROVIDER, command));
-    }
-
-    @Test
-    void refusesDirectoriesBelowTheOldestLevelUnlessTheyAreStillBeingFormatted() {
-        assertDoesNotThrow(() -> FeatureLevel.requireOldest(FeatureLevel.UNSET, false));
-        assertDoesNotThrow(() -> FeatureLevel.requireOldest(FeatureLevel.OLDEST, true));
-        assertThrows(TakhinException.class, () -> FeatureLevel.requireOldest(FeatureLevel.UNSET, true));
-        assertThrows(TakhinException.class, () -> FeatureLevel.requireOldest(4, false));
+        // Then
+        assertEquals(
+                "the cluster is at feature level 99 of release 9.0.0, but this release supports only levels up to "
+                        + FeatureLevel.NEWEST,
+                refused.getMessage());
     }
 }

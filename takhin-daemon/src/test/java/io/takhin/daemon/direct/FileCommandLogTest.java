@@ -236,7 +236,7 @@ class FileCommandLogTest {
         }
 
         // Then
-        assertEquals(2, all(".checkpoint").size());
+        assertEquals(2, all(".snapshot").size());
         assertEquals(2, all(".commands").size());
         try (var log = open()) {
             assertEquals(10, log.snapshot().index());
@@ -254,7 +254,7 @@ class FileCommandLogTest {
             log.snapshot(4, image(everyKind().subList(0, 4)));
             log.append(everyKind().subList(4, 6));
         }
-        var newest = all(".checkpoint").getLast();
+        var newest = all(".snapshot").getLast();
         var good = Files.readAllBytes(newest);
         for (int at = 0; at < good.length; at++) {
             var bad = good.clone();
@@ -279,7 +279,7 @@ class FileCommandLogTest {
             log.append(everyKind().subList(2, 4));
             log.snapshot(4, image(everyKind().subList(0, 4)));
         }
-        Files.writeString(all(".checkpoint").getLast(), "broken");
+        Files.writeString(all(".snapshot").getLast(), "broken");
 
         // When
         try (var log = open()) {
@@ -288,7 +288,7 @@ class FileCommandLogTest {
         }
 
         // Then
-        Files.writeString(all(".checkpoint").getLast(), "broken too");
+        Files.writeString(all(".snapshot").getLast(), "broken too");
         try (var log = open()) {
             assertEquals(2, log.snapshot().index());
             assertEquals(everyKind().subList(2, 6), replay(log, 2));
@@ -304,7 +304,7 @@ class FileCommandLogTest {
             log.append(everyKind().subList(2, 4));
             log.snapshot(4, image(everyKind().subList(0, 4)));
         }
-        for (var snapshot : all(".checkpoint")) {
+        for (var snapshot : all(".snapshot")) {
             Files.writeString(snapshot, "broken");
         }
 
@@ -322,7 +322,7 @@ class FileCommandLogTest {
         try (var log = open()) {
             log.append(everyKind());
         }
-        var unfinished = directory.resolve("00000000000000000006.checkpoint.tmp");
+        var unfinished = directory.resolve("00000000000000000006.snapshot.tmp");
         Files.writeString(unfinished, "{");
 
         // When
@@ -343,7 +343,7 @@ class FileCommandLogTest {
             log.append(everyKind().subList(2, 4));
             log.snapshot(4, image(everyKind().subList(0, 4)));
         }
-        Files.delete(all(".checkpoint").getLast());
+        Files.delete(all(".snapshot").getLast());
         Files.delete(all(".commands").getFirst());
 
         // Then

@@ -42,7 +42,7 @@ class MeteredRecordsTest {
         return Outcome.done(new Appended(10, 10 + records, -1, 0, duplicate));
     }
 
-    private NodeMetrics read(int topicsMax) {
+    private NodeMetrics read(int maxTopics) {
         var node = new MetricsReader.Node("1.2.3", Path.of("."), 7, 256);
         return new MetricsReader(
                         node,
@@ -64,7 +64,7 @@ class MeteredRecordsTest {
                                 List::of,
                                 List::of),
                         InstantSource.fixed(Instant.EPOCH))
-                .read(topicsMax, 2);
+                .read(maxTopics, 2);
     }
 
     private TopicMetrics topic(String name) {

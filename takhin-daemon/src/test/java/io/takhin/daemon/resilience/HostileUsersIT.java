@@ -80,7 +80,7 @@ class HostileUsersIT {
             // Given
             lock(operator);
             var ca = String.valueOf(call(operator, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request())
-                    .authority());
+                    .ca());
             var file = Files.writeString(directory.resolve("ca.pem"), ca);
             var producer = new NumberedProducer("p", TOPIC, 3, cluster.bootstrap(), Attackers.login("shop", ca));
             ServeCluster.await("records", () -> producer.acknowledged().size() > 1000);

@@ -70,8 +70,9 @@ final class NextRelease {
 
     private void raiseLevel() throws IOException {
         change(CORE + "FeatureLevel.java", "int NEWEST = " + LEVEL + ";", "int NEWEST = " + NEXT + ";");
-        change(CORE + "FeatureLevel.java", "case MetadataCommand.AllocateProducerIds allocate -> UNSET;", """
-            case MetadataCommand.AllocateProducerIds allocate -> allocate.reason() == null ? UNSET : NEWEST;
+        change(CORE + "FeatureLevel.java", "return switch (command) {", """
+            return switch (command) {
+            case MetadataCommand.AllocateProducerIds allocate when allocate.reason() != null -> NEWEST;
             case MetadataCommand.SkipProducerIds skip -> NEWEST;
             """);
     }

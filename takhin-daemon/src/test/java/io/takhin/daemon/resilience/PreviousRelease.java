@@ -10,19 +10,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The release before this one, built from the commit that {@code packaging/previous-release} names. */
+/** The release before this one, built from its tag. */
 public final class PreviousRelease {
 
     /** Tests run in their module's directory. */
     private static final Path BUILD = Path.of("..", "packaging", "previous.sh").toAbsolutePath();
 
-    private static final int COMMIT_IS_MISSING = 3;
+    private static final int NO_RELEASE = 3;
 
     private PreviousRelease() {}
 
     /**
      * The command that runs its {@code takhin serve}; flags are to be added. Builds the release first, unless that was
-     * done, and skips the test where this clone does not have its commit.
+     * done, and skips the test if there is none.
      */
     public static List<String> serve() throws IOException, InterruptedException {
         var build = new ProcessBuilder(BUILD.toString())
@@ -30,8 +30,8 @@ public final class PreviousRelease {
                 .start();
         var classPath = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         assertTrue(build.waitFor(1, TimeUnit.MINUTES), "previous.sh does not end");
-        if (build.exitValue() == COMMIT_IS_MISSING) {
-            abort("this clone does not have the previous release's commit");
+        if (build.exitValue() == NO_RELEASE) {
+            abort("there is no previous release: this clone has no release tag before HEAD");
         }
         assertTrue(build.exitValue() == 0, "the previous release can not be built");
         var command = JavaCommand.of(classPath, "io.takhin.cli.Main", "-Xmx384m");

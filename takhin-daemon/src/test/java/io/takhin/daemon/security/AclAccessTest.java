@@ -69,7 +69,7 @@ class AclAccessTest {
                 null,
                 false,
                 new TreeMap<>(),
-                null));
+                List.of()));
 
         // Then
         assertFalse(access.active());

@@ -10,13 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.security.Acl;
-import io.takhin.common.security.Authorization;
-import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.port.security.Caller;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class AclDecisionsTest {
@@ -61,28 +58,5 @@ class AclDecisionsTest {
         assertFalse(acls.allowAny(caller("oidc:c", "shop", "banned"), READ, TOPIC));
         assertTrue(acls.allow(caller("oidc:c", "shop", "interns"), READ, TOPIC, "orders"));
         assertTrue(acls.allow(caller("oidc:c", "shop", "interns"), DESCRIBE, TOPIC, "payroll"));
-    }
-
-    @Test
-    void makesNoUserOfTheProviderASuperuser() {
-        // Given
-        var access = new AclAccess(new AuditLog());
-
-        // When
-        access.update(new SecurityState(
-                Authorization.ENFORCE,
-                "",
-                new TreeMap<>(),
-                List.of("User:ops", "User:oidc:ops"),
-                List.of(),
-                new TreeMap<>(),
-                null,
-                false,
-                new TreeMap<>(),
-                null));
-
-        // Then
-        assertTrue(access.permits(caller("ops"), READ, TOPIC, "orders"));
-        assertFalse(access.permits(caller("oidc:ops"), READ, TOPIC, "orders"));
     }
 }

@@ -156,9 +156,7 @@ public interface RaftReplica {
     /** Whether that entry is committed and all entries before it are applied on this node. */
     boolean isMembershipApplied();
 
-    /**
-     * The role of this node: {@code leader}, {@code follower}, {@code candidate}, or {@code listener} for a learner.
-     */
+    /** The role of this node: {@code leader}, {@code follower}, {@code candidate} or {@code learner}. */
     String role();
 
     /** The followers; empty unless this node leads. */

@@ -259,9 +259,10 @@ final class RatisReplica implements RaftReplica {
     @Override
     public String role() {
         boolean learner = learners().stream().anyMatch(member -> member.id() == nodeId());
-        return learner
-                ? "listener"
-                : division().getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT);
+        var role = division().getInfo().getCurrentRole();
+        return learner || role == RaftPeerRole.LISTENER
+                ? "learner"
+                : role.name().toLowerCase(Locale.ROOT);
     }
 
     @Override

@@ -38,8 +38,11 @@ final class PeerChannel implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
-    /** The first bytes of a connection; the last byte is the protocol version. */
-    static final long PREFACE = 0x7461_6B68_696E_0002L;
+    /**
+     * The first bytes of a connection; the last byte is the protocol version. Raise it with every change of messages,
+     * entries or snapshots that has no feature level.
+     */
+    static final long PREFACE = 0x7461_6B68_696E_0003L;
 
     /** Maximum size of a frame: twice that of an append request, and that of the largest answer. */
     @Limit(of = "Message between nodes", value = "the connection is closed")
@@ -184,7 +187,7 @@ final class PeerChannel implements AutoCloseable {
             long preface = ByteBuffer.wrap(accepted.read(Long.BYTES)).getLong();
 
             if (preface != PREFACE) {
-                throw new PeerProtocolException("not a node of a supported release");
+                throw new PeerProtocolException(mismatch(preface));
             }
             var greeting = PeerHandshake.read(accepted.in, PeerHandshake.Greeting.class);
             accepted.waitingSinceNanos = PeerTimer.NOT_WAITING;
@@ -202,6 +205,14 @@ final class PeerChannel implements AutoCloseable {
             accepted.close();
             throw e;
         }
+    }
+
+    private static String mismatch(long preface) {
+        if (preface >>> Byte.SIZE != PREFACE >>> Byte.SIZE) {
+            return "not a node of takhin";
+        }
+        return "a node of " + (preface > PREFACE ? "a newer" : "an earlier") + " build of takhin (protocol "
+                + (preface & 0xFF) + ", expected " + (PREFACE & 0xFF) + "): run the same build on all nodes";
     }
 
     /** The identity of the connecting node. Only a connection that this node has accepted has one. */

@@ -14,24 +14,22 @@ enum PeerFrameType {
     ELECTION(4, PeerFrameType.SMALL),
     /** {@code ReadIndexRequestProto} (Raft §6.4). */
     READ_INDEX(5, PeerFrameType.SMALL),
-    /** {@code RaftClientRequestProto}: a {@link PeerMessage} in the form that this release only receives. */
-    MESSAGE(6, PeerChannel.FRAME_BYTES_MAX),
     /** {@code SetConfigurationRequestProto}. */
-    CONFIGURATION(7, PeerFrameType.SMALL),
+    CONFIGURATION(6, PeerFrameType.SMALL),
     /** {@code TransferLeadershipRequestProto}. */
-    TRANSFER(8, PeerFrameType.SMALL),
+    TRANSFER(7, PeerFrameType.SMALL),
     /** A {@link PeerMessage}: a request for information about the node or its replica. */
-    QUERY(9, PeerChannel.FRAME_BYTES_MAX),
+    QUERY(8, PeerChannel.FRAME_BYTES_MAX),
     /** A {@link PeerMessage}: an entry to propose. */
-    PROPOSAL(10, PeerChannel.FRAME_BYTES_MAX),
+    PROPOSAL(9, PeerChannel.FRAME_BYTES_MAX),
     /** A {@link PeerMessage}: a request between protocol handlers. */
-    CALL(11, PeerChannel.FRAME_BYTES_MAX),
+    CALL(10, PeerChannel.FRAME_BYTES_MAX),
     /**
      * {@code i32 node id}: a request to relay this connection to that member, see {@link PeerRoutes}. After an empty
      * answer, the TCP connection carries a new handshake with that node, including its own TLS, which the relay passes
      * on unchanged.
      */
-    RELAY(12, Integer.BYTES),
+    RELAY(11, Integer.BYTES),
     /** The answer: the protocol buffer that belongs to the request, or the bytes that belong to the message. */
     ANSWER(100, PeerChannel.FRAME_BYTES_MAX),
     /** A failure to answer, see {@link PeerFailure}. */

@@ -9,7 +9,6 @@ import javax.net.ssl.SSLSocket;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -140,17 +139,6 @@ final class PeerSession implements AutoCloseable {
                     // While another thread writes, this one receives further entries, so that one fsync covers both.
                     answer(channel, frame, () -> port.requests().server().appendEntriesAsync(request));
                 }
-            }
-            case MESSAGE -> {
-                var request = ClientProtoUtils.toRaftClientRequest(frame.message(RaftClientRequestProto.parser()));
-                var message = PeerMessage.of(request);
-                caller.check(message);
-                answer(
-                        channel,
-                        frame,
-                        () -> reply(service.handler()
-                                .answer(message, channel.caller())
-                                .thenApply(answer -> PeerMessage.reply(request, answer))));
             }
             case VOTE -> {
                 var request = frame.message(RequestVoteRequestProto.parser());

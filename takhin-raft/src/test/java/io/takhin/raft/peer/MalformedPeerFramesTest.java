@@ -334,11 +334,6 @@ class MalformedPeerFramesTest {
                                 .build()
                                 .toByteArray()),
                 entry(
-                        PeerFrameType.MESSAGE,
-                        ClientProtoUtils.toRaftClientRequestProto(request(
-                                        ATTACKED, "{\"deleteTopic\":{}}", RaftClientRequest.staleReadRequestType(-1)))
-                                .toByteArray()),
-                entry(
                         PeerFrameType.CONFIGURATION,
                         ClientProtoUtils.toSetConfigurationRequestProto(new SetConfigurationRequest(
                                         CLIENT,

@@ -169,6 +169,22 @@ class PeerConnectionTest {
     }
 
     @Test
+    void refusesANodeOfAnEarlierBuild() throws IOException {
+        try (var earlier = SocketChannel.open(listener.getLocalAddress())) {
+            // Given
+            earlier.write(ByteBuffer.allocate(Long.BYTES).putLong(0, 0x7461_6B68_696E_0002L));
+            var accepted = listener.accept();
+
+            // When
+            var refused = assertThrows(PeerProtocolException.class, () -> PeerChannel.accept(accepted, watch));
+
+            // Then
+            assertTrue(refused.toString().contains("an earlier build of takhin (protocol 2,"), refused::toString);
+            assertFalse(accepted.isOpen());
+        }
+    }
+
+    @Test
     void takesNobodyWhoSpeaksSomethingElse() throws IOException {
         try (var stranger = SocketChannel.open(listener.getLocalAddress())) {
             stranger.write(ByteBuffer.wrap("GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII)));

@@ -15,25 +15,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,29 +114,26 @@ class PeerServerTest {
     }
 
     @Test
-    void answersEachKindInBothForms() throws Exception {
+    void answersEachKind() throws Exception {
         // Given
         mayAnswer.countDown();
 
         // Then
         for (var kind : PeerMessage.Kind.values()) {
             assertEquals(kind + " ann", text(client.send(peer, message(kind, GROUP))));
-            assertEquals(kind + " ann", text(sendAsClientRequest(peer, message(kind, GROUP))));
         }
     }
 
     @Test
-    void carriesLargeMessagesOfEachKindInBothForms() throws Exception {
+    void carriesLargeMessagesOfEachKind() throws Exception {
         // Given
         mayAnswer.countDown();
         var large = "x".repeat(1 << 20);
 
         // Then
         for (var kind : PeerMessage.Kind.values()) {
-            for (var sender : senders()) {
-                var message = new PeerMessage(kind, GROUP, StandardCharsets.UTF_8.encode(large));
-                assertEquals(kind + " " + large, text(sender.apply(peer, message)));
-            }
+            var message = new PeerMessage(kind, GROUP, StandardCharsets.UTF_8.encode(large));
+            assertEquals(kind + " " + large, text(client.send(peer, message)));
         }
     }
 
@@ -172,39 +160,12 @@ class PeerServerTest {
 
     @Test
     void reportsAnUnknownGroup() {
-        for (var sender : senders()) {
-            // When
-            var answer = sender.apply(peer, message(PeerMessage.Kind.QUERY, new UUID(7, 8)));
-
-            // Then
-            var failure = assertThrows(ExecutionException.class, answer::get);
-            assertInstanceOf(UnknownRaftGroupException.class, failure.getCause());
-        }
-    }
-
-    @Test
-    void refusesRequestsThatWouldReachTheLogUnchecked() throws Exception {
-        // Given
-        var write = RaftClientRequest.newBuilder()
-                .setClientId(ClientId.randomId())
-                .setServerId(RatisForms.id(1))
-                .setGroupId(RaftGroupId.valueOf(GROUP))
-                .setCallId(1)
-                .setMessage(Message.valueOf("{\"deleteTopic\":{}}"))
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
-
         // When
-        try (var watch = new PeerTimer("test-watch", GATE);
-                var connection = PeerConnection.open(peer, "test", watch)) {
-            var answer = connection.call(
-                    PeerFrameType.MESSAGE,
-                    ClientProtoUtils.toRaftClientRequestProto(write),
-                    RaftClientReplyProto.parser());
+        var answer = client.send(peer, message(PeerMessage.Kind.QUERY, new UUID(7, 8)));
 
-            // Then: the connection is closed
-            assertThrows(ExecutionException.class, answer::get);
-        }
+        // Then
+        var failure = assertThrows(ExecutionException.class, answer::get);
+        assertInstanceOf(UnknownRaftGroupException.class, failure.getCause());
     }
 
     @Test
@@ -234,36 +195,6 @@ class PeerServerTest {
                 }
                 new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
             }
-        }
-    }
-
-    private List<BiFunction<RaftMember, PeerMessage, CompletableFuture<byte[]>>> senders() {
-        return List.of(client::send, PeerServerTest::sendAsClientRequest);
-    }
-
-    /** Sends a message as a node of the previous release does before it knows the cluster's feature level. */
-    private static CompletableFuture<byte[]> sendAsClientRequest(RaftMember to, PeerMessage message) {
-        var code = new byte[] {(byte) (List.of(PeerMessage.Kind.values()).indexOf(message.kind()) + 1)};
-        var request = RaftClientRequest.newBuilder()
-                .setClientId(ClientId.randomId())
-                .setServerId(RatisForms.id(to))
-                .setGroupId(RaftGroupId.valueOf(message.group()))
-                .setCallId(1)
-                .setMessage(Message.valueOf(ByteString.copyFrom(code).concat(ByteString.copyFrom(message.content()))))
-                .setType(RaftClientRequest.staleReadRequestType(-1))
-                .build();
-        try (var watch = new PeerTimer("test-watch", GATE);
-                var connection = PeerConnection.open(to, "test", watch)) {
-            var reply = connection
-                    .call(
-                            PeerFrameType.MESSAGE,
-                            ClientProtoUtils.toRaftClientRequestProto(request),
-                            RaftClientReplyProto.parser())
-                    .join();
-            return CompletableFuture.completedFuture(
-                    reply.getMessage().getContent().toByteArray());
-        } catch (IOException | CompletionException e) {
-            return CompletableFuture.failedFuture(e);
         }
     }
 }

@@ -32,7 +32,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -340,7 +339,7 @@ public record ConsumeCommand(Clients clients) implements Command {
                 ShareGroupConsumption.createIfMissing(invocation, client, share.get(), request, timeout);
             }
         }
-        var protocol = Objects.requireNonNullElse(cluster.kafkaProtocol(), "plaintext");
+        var protocol = cluster.kafkaProtocol();
         var advertised = cluster.nodes().stream()
                 .map(NodeInfo::kafka)
                 .filter(address -> !address.isEmpty())

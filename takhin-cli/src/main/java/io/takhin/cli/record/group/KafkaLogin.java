@@ -32,9 +32,9 @@ public final class KafkaLogin {
     public static Map<String, Object> configs(String protocol, List<String> addresses, Credentials login) {
         var configs = new HashMap<String, Object>();
         configs.put("security.protocol", protocol.replace('-', '_').toUpperCase(Locale.ROOT));
-        if (protocol.endsWith("ssl") && !login.authority().isEmpty()) {
+        if (protocol.endsWith("ssl") && !login.ca().isEmpty()) {
             configs.put("ssl.truststore.type", "PEM");
-            configs.put("ssl.truststore.certificates", login.authority());
+            configs.put("ssl.truststore.certificates", login.ca());
         }
         if (protocol.startsWith("sasl")) {
             var tokens = login.tokens();

@@ -28,7 +28,6 @@ public record ClusterInfo(
 
         @Doc("The security protocol of the answering node's Kafka listener: plaintext, ssl, sasl-plaintext or"
                 + " sasl-ssl.")
-        @Nullable
         String kafkaProtocol) {
 
     /** Copies the lists. */

@@ -19,7 +19,7 @@ public record NodeInfo(
         @Doc("Its address for admin clients, HOST:PORT.") String admin,
         @Doc("Whether it is a voter.") boolean voter,
         @Doc("Whether it is reachable.") boolean alive,
-        @Doc("Its version; empty if unknown.") @Nullable String version,
+        @Doc("Its version; empty if unknown.") String version,
 
         @Doc("The newest feature level that it supports; 0 if unknown.")
         int featureLevel,
@@ -30,9 +30,8 @@ public record NodeInfo(
         @Doc("Addresses of its further Kafka listeners by name, HOST:PORT.")
         Map<String, String> listeners) {
 
-    /** Accepts the reply of a release that names no versions, and sorts the listeners. */
+    /** Sorts the listeners. */
     public NodeInfo {
-        version = version == null ? "" : version;
         listeners = Collections.unmodifiableMap(new TreeMap<>(listeners));
     }
 }

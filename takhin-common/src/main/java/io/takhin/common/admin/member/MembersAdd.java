@@ -13,10 +13,10 @@ public final class MembersAdd {
             @Doc("Its Raft address, HOST:PORT.") String address,
 
             @Doc("Whether to add it as a learner, a member without a vote.")
-            boolean listener,
+            boolean learner,
 
             @Doc("Whether to keep it as a learner if it has not caught up by the deadline, instead of rolling back.")
-            boolean keepListener,
+            boolean keepLearner,
 
             @Doc("Whether to check the request without changing anything.")
             boolean dryRun) {}

@@ -21,7 +21,7 @@ public final class MembersList {
         VOTER,
 
         /** Replicates without a vote. */
-        LISTENER,
+        LEARNER,
         /** Catches up before it becomes a voter. */
         JOINING
     }
@@ -47,7 +47,7 @@ public final class MembersList {
     public record Member(
             @Doc("Its id.") String id,
 
-            @Doc("voter, listener for a learner, or joining while it catches up.")
+            @Doc("voter, learner, or joining while it catches up.")
             Role role,
 
             @Doc("Whether it is reachable.") boolean alive,

@@ -25,7 +25,7 @@ public record MembershipReply(
     @Doc("A configuration and its fault tolerance.")
     public record Electorate(
             @Doc("The ids of the voters.") List<String> voters,
-            @Doc("The ids of the learners.") List<String> listeners,
+            @Doc("The ids of the learners.") List<String> learners,
             @Doc("The number of live voters.") int live,
 
             @Doc("The number of votes needed for a decision.")

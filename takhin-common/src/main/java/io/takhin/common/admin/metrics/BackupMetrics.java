@@ -24,13 +24,8 @@ public record BackupMetrics(
         @Doc("Why the backup does not work on this node; absent without a problem.") @Nullable
         String problem,
 
-        @Doc("The restore points, as the metadata leader last reported them; absent on an earlier release.") @Nullable
+        @Doc("The restore points, as the metadata leader last reported them.")
         BackupProgress progress) {
-
-    /** The restore points; none on a node of an earlier release, whose format can't be restored. */
-    public BackupProgress restorePoints() {
-        return progress == null ? BackupProgress.NONE : progress;
-    }
 
     /** The same with other restore points. */
     public BackupMetrics with(BackupProgress other) {

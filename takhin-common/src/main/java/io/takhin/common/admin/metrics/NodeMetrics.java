@@ -56,12 +56,10 @@ public record NodeMetrics(
         @Doc("The checks of its client probe; empty while it starts.")
         List<Check> checks,
 
-        @Doc("What share groups have done since the start with records of the partitions that it led; absent for"
-                + " older nodes.")
-        @Nullable
+        @Doc("What share groups have done since the start with records of the partitions that it led.")
         List<ShareRecords> shareRecords,
 
-        @Doc("The mirrored topics in which it leads partitions; absent for older nodes.") @Nullable
+        @Doc("The mirrored topics in which it leads partitions.")
         List<MirrorLag> mirrors) {
 
     /** Default maximum number of topics in a reply. */
@@ -79,12 +77,14 @@ public record NodeMetrics(
         offlineReplicas = List.copyOf(offlineReplicas);
         certificates = List.copyOf(certificates);
         checks = List.copyOf(checks);
+        shareRecords = List.copyOf(shareRecords);
+        mirrors = List.copyOf(mirrors);
     }
 
     @Doc("What to return.")
     public record Request(
             @Doc("Maximum number of topics, up to 10000; 0 means 1000.")
-            int topicsMax) {}
+            int maxTopics) {}
 
     @Doc("A bounded amount of memory for one kind of data.")
     public record MemoryPool(
@@ -144,9 +144,4 @@ public record NodeMetrics(
 
             @Doc("The reserve, in bytes: with less free space writes are refused.")
             long reserveBytes) {}
-
-    /** The same as {@link #mirrors}, but empty for older nodes. */
-    public List<MirrorLag> mirrorLags() {
-        return mirrors == null ? List.of() : mirrors;
-    }
 }

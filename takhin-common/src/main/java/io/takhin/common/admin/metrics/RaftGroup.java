@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public record RaftGroup(
         @Doc("Its name: metadata, or data- and a number.") String name,
 
-        @Doc("The node's role: leader, follower, candidate, or listener for a learner.")
+        @Doc("The node's role: leader, follower, candidate or learner.")
         String role,
 
         @Doc("The leader's node id; absent when none is known.") @Nullable
@@ -26,7 +26,7 @@ public record RaftGroup(
         List<Follower> followers,
 
         @Doc("Time of the newest snapshot on this node, in ms since the epoch; 0 without one.")
-        long checkpointAtMs,
+        long snapshotAtMs,
 
         @Doc("What this replica has copied from other nodes outside the Raft log since it was opened, in bytes.")
         long copiedBytes) {

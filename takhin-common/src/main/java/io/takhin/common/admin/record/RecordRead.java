@@ -24,7 +24,7 @@ public final class RecordRead {
             List<Position> positions,
 
             @Doc("Maximum number of records, up to 1000; 0 for 100.")
-            int recordsMax,
+            int maxRecords,
 
             @Doc("Only records whose key is this text in UTF-8; absent for all.") @Nullable
             String key,
@@ -40,7 +40,7 @@ public final class RecordRead {
 
         /** The request that continues at these positions. */
         public Request at(List<Position> next) {
-            return new Request(topic, partitions, from, next, recordsMax, key, waitMs, filter, to);
+            return new Request(topic, partitions, from, next, maxRecords, key, waitMs, filter, to);
         }
     }
 

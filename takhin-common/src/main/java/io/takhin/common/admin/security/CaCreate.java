@@ -3,7 +3,7 @@ package io.takhin.common.admin.security;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.json.Doc;
 
-/** Method security.create-authority. */
+/** Method security.create-ca. */
 public final class CaCreate {
 
     private CaCreate() {}

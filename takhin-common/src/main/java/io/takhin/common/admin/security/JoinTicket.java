@@ -1,7 +1,6 @@
 package io.takhin.common.admin.security;
 
 import io.takhin.common.json.JsonFormatException;
-import io.takhin.common.json.JsonName;
 import io.takhin.common.json.RecordJson;
 import java.util.Base64;
 import java.util.List;
@@ -12,14 +11,7 @@ import java.util.List;
  * @param caHash SHA-256 of the cluster's certificate authority, hexadecimal: the new node trusts no other
  * @param members admin addresses of members, each HOST:PORT
  */
-public record JoinTicket(
-        String id,
-        String secret,
-        int nodeId,
-        String clusterId,
-        @JsonName("authorityHash") String caHash,
-        List<String> members)
-        implements JsonName.Enabled {
+public record JoinTicket(String id, String secret, int nodeId, String clusterId, String caHash, List<String> members) {
 
     private static final String PREFIX = "takhin-join_";
 

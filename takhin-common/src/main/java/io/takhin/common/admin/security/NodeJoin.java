@@ -2,7 +2,6 @@ package io.takhin.common.admin.security;
 
 import io.takhin.common.json.Doc;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Method security.join. */
 public final class NodeJoin {
@@ -19,7 +18,7 @@ public final class NodeJoin {
             @Doc("Its public key, X.509 SubjectPublicKeyInfo.")
             byte[] publicKey,
 
-            @Doc("Its Kafka listeners, which must match those of the members.") @Nullable
+            @Doc("Its Kafka listeners, which must match those of the members.")
             Listeners listeners) {
 
         /** Omits the secret. */

@@ -105,7 +105,7 @@ public final class SecurityMethods {
             "token.revoke", TokenRevoke.Request.class, TokenRevoke.Reply.class, CHANGE, "Revokes a token immediately.");
 
     public static final AdminMethod<CaCreate.Request, CaCreate.Reply> CA_CREATE = new AdminMethod<>(
-            "security.create-authority",
+            "security.create-ca",
             CaCreate.Request.class,
             CaCreate.Reply.class,
             CHANGE,

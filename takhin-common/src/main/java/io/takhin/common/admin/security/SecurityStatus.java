@@ -23,10 +23,10 @@ public record SecurityStatus(
         NodeTls nodeTls,
 
         @Doc("SHA-256 of the cluster's certificate authority, hexadecimal; absent without one.") @Nullable
-        String authorityHash,
+        String caHash,
 
         @Doc("The certificate of the CA, in PEM; absent without one.") @Nullable
-        String authority,
+        String ca,
 
         @Doc("Expiry time of the answering node's certificate, ISO 8601; absent without one.") @Nullable
         String certificateExpiresAt) {

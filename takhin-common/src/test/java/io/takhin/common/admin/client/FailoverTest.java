@@ -159,7 +159,7 @@ class FailoverTest {
 
     private Endpoint serve(int id, boolean ready) throws IOException {
         var info = new ClusterInfo(
-                "cluster", "test", String.valueOf(id), null, true, ready, List.of(), 0, 0, 1, List.of(), null);
+                "cluster", "test", String.valueOf(id), null, true, ready, List.of(), 0, 0, 1, List.of(), "plaintext");
         return serve("200 OK", RecordJson.toBytes(info));
     }
 

@@ -100,24 +100,22 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
     /** Refuses before the token is used up, so that the node can join with it once its settings are corrected. */
     private void checkListeners(NodeJoin.Request request) {
         var listeners = request.listeners();
-        if (listeners != null) {
-            var node = new ClusterView.Node(
-                    request.nodeId(),
-                    request.address(),
-                    listeners.kafka(),
-                    "",
-                    true,
-                    true,
-                    "",
-                    0,
-                    listeners.further(),
-                    "",
-                    listeners.security());
-            try {
-                ListenerMismatch.refuse(node, backend.cluster().nodes());
-            } catch (IllegalArgumentException e) {
-                throw TakhinException.of(ErrorCode.USAGE, "listeners: " + e.getMessage(), e);
-            }
+        var node = new ClusterView.Node(
+                request.nodeId(),
+                request.address(),
+                listeners.kafka(),
+                "",
+                true,
+                true,
+                "",
+                0,
+                listeners.further(),
+                "",
+                listeners.security());
+        try {
+            ListenerMismatch.refuse(node, backend.cluster().nodes());
+        } catch (IllegalArgumentException e) {
+            throw TakhinException.of(ErrorCode.USAGE, "listeners: " + e.getMessage(), e);
         }
     }
 

@@ -143,13 +143,13 @@ public record VisibleParts(ClusterState backend) {
                 metrics.backup() == null ? null : of(permits, metrics.backup()),
                 metrics.checks(),
                 metrics.shareRecords(),
-                metrics.mirrorLags().stream()
+                metrics.mirrors().stream()
                         .filter(lag -> lag.topic().isEmpty() || permits.shows(lag.topic()))
                         .toList());
     }
 
     private static BackupMetrics of(Permits permits, BackupMetrics backup) {
-        var progress = backup.restorePoints();
+        var progress = backup.progress();
         return backup.with(progress.with(progress.gaps().stream()
                 .filter(gap -> permits.shows(gap.topic()))
                 .toList()));

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Methods security.status, security.create-authority and security.require-node-tls. */
+/** Methods security.status, security.create-ca and security.require-node-tls. */
 public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificates) {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -59,8 +59,8 @@ public record ClusterTlsHandlers(Backend backend, CertificateIssuing certificate
                         0,
                         0,
                         status.nodeTls(),
-                        status.authorityHash(),
-                        status.authority(),
+                        status.caHash(),
+                        status.ca(),
                         status.certificateExpiresAt());
     }
 

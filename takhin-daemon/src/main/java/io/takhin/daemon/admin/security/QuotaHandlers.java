@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record QuotaHandlers(Metadata backend) {
 
     public QuotaList.Reply list(QuotaList.Request request, Call call) {
-        return new QuotaList.Reply(backend.metadata().security().clientQuotas().stream()
+        return new QuotaList.Reply(backend.metadata().security().quotas().stream()
                 .map(ClientQuota::view)
                 .toList());
     }
@@ -28,11 +28,11 @@ public record QuotaHandlers(Metadata backend) {
         var asked = request.quota();
         var clients = new ClientQuota(
                 name(asked.user()), name(asked.clientId()), address(name(asked.address())), new TreeMap<>());
-        var before = find(call.read(backend.refresh(call.left())).security().clientQuotas(), clients);
+        var before = find(call.read(backend.refresh(call.left())).security().quotas(), clients);
         var alter =
                 new AlterQuota(clients.user(), clients.clientId(), clients.address(), asked.limits(), request.remove());
         var security = call.change(backend.changeSecurity(alter, call.options(request.dryRun())));
-        var after = find(security.clientQuotas(), clients);
+        var after = find(security.quotas(), clients);
         var change =
                 after.equals(before) ? Change.UNCHANGED : after.limits().isEmpty() ? Change.DELETED : Change.CHANGED;
         return new QuotaAlter.Reply(after.view(), change, request.dryRun());

@@ -30,7 +30,7 @@ final class FoundRecords {
     final List<Item> records = new ArrayList<>();
     final List<Unreadable> unreadable = new ArrayList<>();
 
-    private final int recordsMax;
+    private final int maxRecords;
     private final RecordMatcher matcher;
     private final Contents contents;
     private final DecompressionLimit decompression;
@@ -45,12 +45,12 @@ final class FoundRecords {
      * @param memory accounts for decompressed batches
      */
     FoundRecords(
-            int recordsMax,
+            int maxRecords,
             RecordMatcher matcher,
             Contents contents,
             DecompressionLimit decompression,
             BytePool memory) {
-        this.recordsMax = recordsMax;
+        this.maxRecords = maxRecords;
         this.matcher = matcher;
         this.contents = contents;
         this.decompression = decompression;
@@ -60,7 +60,7 @@ final class FoundRecords {
     /** How many records it can still take; 0 once any limit is reached. */
     int free() {
         boolean late = !matcher.matchesAll() && searchedBytes > 0 && System.nanoTime() - endNs > 0;
-        return text < TEXT_MAX && searchedBytes < SEARCHED_BYTES_MAX && !late ? recordsMax - records.size() : 0;
+        return text < TEXT_MAX && searchedBytes < SEARCHED_BYTES_MAX && !late ? maxRecords - records.size() : 0;
     }
 
     /** Adds up to {@code max} of the wanted records in these batches, and advances the cursor after the last one. */

@@ -72,7 +72,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
 
     @Override
     public RecordRead.Reply handle(RecordRead.Request request, Call call) {
-        check(request.recordsMax(), RECORDS_MAX, "recordsMax");
+        check(request.maxRecords(), RECORDS_MAX, "maxRecords");
         check(request.waitMs(), WAIT_MS_MAX, "waitMs");
         if (!slots.tryAcquire()) {
             throw TakhinException.of(ErrorCode.OVERLOADED, "too many requests for records; try again later");
@@ -179,7 +179,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
         private RecordRead.Reply read() throws IOException, InterruptedException {
             var memory = options.memory().consume();
             var found = new FoundRecords(
-                    request.recordsMax() == 0 ? RECORDS_DEFAULT : request.recordsMax(),
+                    request.maxRecords() == 0 ? RECORDS_DEFAULT : request.maxRecords(),
                     matcher,
                     new Contents(schemas),
                     ports.decompression(),

@@ -76,7 +76,6 @@ final class FeatureLevels {
                 .orElse(0);
         if (level > groups.image().featureLevel()) {
             metadata.propose(new MetadataCommand.RaiseFeatureLevel(level, version));
-            // Only new clusters distribute their replicas automatically.
             metadata.propose(new MetadataCommand.Balance(true, metadata.voters()));
             var _ = raiseDataGroups(level).whenComplete((_, _) -> endForming(level));
         }
@@ -84,7 +83,9 @@ final class FeatureLevels {
     }
 
     private void endForming(int level) {
-        boolean raised = groups.image().featureLevel() == level
+        // The level is unset as long as a member has not reported what it supports.
+        boolean raised = level != FeatureLevel.UNSET
+                && groups.image().featureLevel() == level
                 && groups.data().stream()
                         .allMatch(group -> group.machine().image().featureLevel() == level);
         if (raised || !groups.metadata().leads()) {

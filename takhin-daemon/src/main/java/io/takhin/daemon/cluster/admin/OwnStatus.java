@@ -72,11 +72,11 @@ record OwnStatus(
                 groups.metadata().membershipIndex(),
                 groups.metadata().isMembershipApplied(),
                 known.voters().stream().map(voter -> voter.id()).toList(),
-                known.listeners().stream().map(listener -> listener.id()).toList(),
-                coming());
+                known.learners().stream().map(learner -> learner.id()).toList(),
+                pending());
     }
 
-    private List<Integer> coming() {
+    private List<Integer> pending() {
         var change = groups.image().control().change();
         return change == null
                 ? List.of()

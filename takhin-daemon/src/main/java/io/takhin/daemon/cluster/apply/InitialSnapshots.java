@@ -66,7 +66,7 @@ public final class InitialSnapshots {
 
     /** Reads the metadata that {@link #write} has written. */
     public static MetadataImage metadata(Path directory) throws IOException {
-        var snapshots = new SnapshotDirectory(directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA));
+        var snapshots = new SnapshotDirectory(directory.resolve("snapshots").resolve(RaftGroupIds.METADATA));
         return MetadataGroup.imageOf(snapshots
                 .newest()
                 .orElseThrow(() -> new IOException(directory + " has no metadata"))
@@ -74,6 +74,6 @@ public final class InitialSnapshots {
     }
 
     private static void write(Path directory, String name, Snapshot snapshot) throws IOException {
-        new SnapshotDirectory(directory.resolve("checkpoint").resolve(name)).write(snapshot);
+        new SnapshotDirectory(directory.resolve("snapshots").resolve(name)).write(snapshot);
     }
 }

@@ -2,7 +2,6 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Scans the metadata log after the newest snapshot at the start of a node, before that log is replayed, for deleted
- * topics and the feature level.
+ * topics.
  */
 public final class LaterCommands {
 
@@ -33,20 +32,15 @@ public final class LaterCommands {
     private final List<MetadataCommand> undecided = new ArrayList<>();
 
     private MetadataImage image;
-    private int featureLevel;
-    private boolean hasTopics;
 
     LaterCommands(MetadataImage snapshot) {
         this.image = snapshot;
-        this.featureLevel = snapshot.featureLevel();
-        this.hasTopics = !snapshot.topics().isEmpty();
     }
 
     /**
      * Reads the log after a snapshot. Read errors are ignored: the Raft group reports them when it opens the log.
      *
      * @param current the directory of the metadata group's log
-     * @throws io.takhin.common.error.TakhinException if the log ends at a feature level that is too old
      */
     public static LaterCommands read(MetadataGroup.At snapshot, Path current) {
         var later = new LaterCommands(snapshot.image());
@@ -54,9 +48,7 @@ public final class LaterCommands {
             RaftFiles.read(current, snapshot.index() + 1, json -> later.add(command(json)));
         } catch (IOException | RuntimeException e) {
             LOG.atDebug().addKeyValue("directory", current).setCause(e).log("Could not read the metadata log");
-            return later;
         }
-        FeatureLevel.requireOldest(later.featureLevel, later.hasTopics);
         return later;
     }
 
@@ -70,10 +62,6 @@ public final class LaterCommands {
             decideDeletion(id);
         } else if (command instanceof MetadataCommand.ChangeMirror(MirrorChange.DeleteCopy delete)) {
             decideDeletion(delete.topic());
-        } else if (command instanceof MetadataCommand.RaiseFeatureLevel raise) {
-            featureLevel = Math.max(featureLevel, raise.level());
-        } else if (command instanceof MetadataCommand.CreateTopic) {
-            hasTopics = true;
         }
     }
 

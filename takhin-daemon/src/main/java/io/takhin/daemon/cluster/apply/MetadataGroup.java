@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,12 +51,12 @@ public final class MetadataGroup implements ClusterMachine {
     /**
      * The body of a snapshot.
      *
-     * @param featureLevel the level that it needs, null for the first one
+     * @param featureLevel the level that it needs
      * @param events the events that create the image from an empty one
      */
-    record Content(@Nullable Integer featureLevel, List<MetadataEvent> events) {
+    record Content(int featureLevel, List<MetadataEvent> events) {
         static Content of(MetadataImage image) {
-            return new Content(LevelMark.of(image.featureLevel()), image.asEvents());
+            return new Content(image.featureLevel(), image.asEvents());
         }
     }
 
@@ -193,10 +192,9 @@ public final class MetadataGroup implements ClusterMachine {
             case MetadataCommand.AbandonChange abandon -> CommandReply.value(0, index);
             case MetadataCommand.DrainNode drain -> CommandReply.value(0, index);
             case MetadataCommand.ChangeSecurity change -> CommandReply.value(0, index);
-            case MetadataCommand.StartRegrouping start -> CommandReply.value(0, index);
-            case MetadataCommand.EndRegrouping end -> CommandReply.value(0, index);
+            case MetadataCommand.StartHandoverStep start -> CommandReply.value(0, index);
+            case MetadataCommand.EndHandoverStep end -> CommandReply.value(0, index);
             case MetadataCommand.ReplaceGroup replace -> CommandReply.value(0, index);
-            case MetadataCommand.ReassignGroup reassign -> CommandReply.value(0, index);
             case MetadataCommand.SetReplicationFactor _,
                     MetadataCommand.RequestMoves _,
                     MetadataCommand.StartRequestedMove _,

@@ -1,6 +1,5 @@
 package io.takhin.daemon.cluster.apply;
 
-import io.takhin.common.json.JsonName;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.TopicId;
 import io.takhin.raft.peer.PeerIdentity;
@@ -13,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The RPCs between replicas that do not go through the Raft log. They are sent as JSON, so the names of these records
- * and of their components are part of the wire format. Those that were renamed keep their old name in a
- * {@link JsonName}.
+ * and of their components are part of the wire format.
  */
-public sealed interface ReplicaQuery extends JsonName.Enabled {
+public sealed interface ReplicaQuery {
 
     /**
      * Parses the request in a message. {@code unknown} decides whether fields of a later release are ignored or
@@ -58,7 +56,6 @@ public sealed interface ReplicaQuery extends JsonName.Enabled {
     }
 
     /** Requests the newest snapshot on disk: term, index and body. */
-    @JsonName("newestCheckpoint")
     record NewestSnapshot() implements ReplicaQuery {}
 
     /** Requests a part of the body of the newest snapshot, after it was cut off, see {@link SnapshotTransfer}. */
@@ -73,17 +70,13 @@ public sealed interface ReplicaQuery extends JsonName.Enabled {
      */
     record Records(TopicId id, int partition, long offset, int bytesMax) implements ReplicaQuery {}
 
-    /**
-     * Requests the first valid batches that end after an offset, from the files of a replica that may be offline. Needs
-     * {@link io.takhin.daemon.core.FeatureLevel#SALVAGE}.
-     */
+    /** Requests the first valid batches that end after an offset, from the files of a replica that may be offline. */
     record ValidRecords(TopicId id, int partition, long offset) implements ReplicaQuery {}
 
     /** Requests the start offset of a partition. */
     record StartOffset(TopicId id, int partition) implements ReplicaQuery {}
 
     /** Requests the node's status, which includes its view of the cluster. */
-    @JsonName("hello")
     record Status() implements ReplicaQuery {}
 
     /**
@@ -119,8 +112,7 @@ public sealed interface ReplicaQuery extends JsonName.Enabled {
     }
 
     /** A request to a partition from a node without a replica; the answer is that of {@code PartitionQueryHandler}. */
-    record OnPartition(
-            TopicId id, int partition, @JsonName("question") PartitionQuery query) implements ReplicaQuery {}
+    record OnPartition(TopicId id, int partition, PartitionQuery query) implements ReplicaQuery {}
 
     /** Requests the offset range of each partition that the leader has applied, for comparing all replicas. */
     record Extents() implements ReplicaQuery {}
@@ -132,7 +124,6 @@ public sealed interface ReplicaQuery extends JsonName.Enabled {
      * Requests the progress of snapshots. If the newest one ends before {@code index}, another one is started. The
      * answer is {@link SnapshotProgress}.
      */
-    @JsonName("takeCheckpoint")
     record TakeSnapshot(long index) implements ReplicaQuery {}
 
     /**

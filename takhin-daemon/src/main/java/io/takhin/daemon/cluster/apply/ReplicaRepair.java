@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.PartitionState;
@@ -61,7 +60,6 @@ record ReplicaRepair(
 
     private ReplicaLog salvage(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
         var others = history.peers().stream()
-                .filter(_ -> newest.get().featureLevel() >= FeatureLevel.SALVAGE)
                 .<ReplicaStore.Batches>map(peer -> new CatchUp(copies.from(peer), partition)::validRecords)
                 .toList();
         long lost = replicas.store().salvage(topic, partition, state, others);

@@ -8,7 +8,6 @@ import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Proposer;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -63,14 +62,8 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         this.replaced = replaced;
         this.lease = lease;
         this.proposer = new Proposer(
-                name(),
-                this::submit,
-                this::submitInParts,
-                this::takesOver,
-                () -> machine().image().featureLevel(),
-                clock,
-                time()::nanoTime,
-                proposers);
+                name(), this::submit, this::submitInParts, this::takesOver, clock, time()::nanoTime, proposers);
+
         this.leaderWait = new LeaderWait(nodeId(), () -> leadership().leader(), time());
     }
 
@@ -80,8 +73,8 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     @Override
-    public boolean allowsParts() {
-        return machine().image().featureLevel() >= FeatureLevel.ENTRIES_IN_PARTS;
+    boolean allowsParts() {
+        return true;
     }
 
     @Override

@@ -89,9 +89,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
                         : submit(entry));
     }
 
-    /**
-     * Like {@link #submit}, for an entry that is too large for the log. Refused unless the feature level allows that.
-     */
+    /** Like {@link #submit}, for an entry that is too large for the log. Only data groups accept it. */
     final CompletableFuture<Outcome<byte[]>> submitInParts(List<ByteBuffer> entry) {
         return allowsParts()
                 ? largeEntries.submit(entry)
@@ -101,7 +99,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
                                 + " bytes"));
     }
 
-    /** Whether all replicas assemble entries from parts. */
+    /** Whether the replicas assemble entries from parts. */
     boolean allowsParts() {
         return false;
     }

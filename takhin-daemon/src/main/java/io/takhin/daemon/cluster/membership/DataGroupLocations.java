@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -162,9 +161,7 @@ public final class DataGroupLocations {
         return groups.serving(number)
                 .map(lag::load)
                 .or(() -> reports.of(number).map(report -> report.led().load()))
-                .orElseGet(() -> DataGroupLoad.ofSize(reports.of(number)
-                        .map(report -> report.led().sizeBytes())
-                        .orElse(0L)));
+                .orElseGet(() -> DataGroupLoad.ofSize(0));
     }
 
     /** The number of data groups that a node has a replica of. */
@@ -335,7 +332,7 @@ public final class DataGroupLocations {
         var voters = report.committed();
         return new Location(
                 isCurrent(report) ? OptionalInt.of(report.leader()) : OptionalInt.empty(),
-                Math.toIntExact(Objects.requireNonNull(led.term())),
+                Math.toIntExact(led.term()),
                 voters == null ? close : voters.nodes(),
                 voters == null
                         ? close

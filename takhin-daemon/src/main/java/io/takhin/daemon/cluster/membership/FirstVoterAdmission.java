@@ -85,7 +85,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
             RaftOptions options, PeerPort port, CompletableFuture<?> closed, Consumer<String> waitsFor)
             throws IOException {
         var known = NodeIdentity.of(options.directory());
-        var identity = known.orElseGet(() -> NodeIdentity.fresh(options, NodeIdentity.Stage.ASKING));
+        var identity = known.orElseGet(() -> NodeIdentity.fresh(options, NodeIdentity.Stage.AWAITING_ADMISSION));
         if (known.isEmpty()) {
             // Written before the first request: after a crash the node must have the incarnation that the others have
             // recorded.

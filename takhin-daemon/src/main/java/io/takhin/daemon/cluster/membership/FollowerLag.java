@@ -37,13 +37,7 @@ public final class FollowerLag {
     private NodeStatus.Led led(RaftGroupMember<?> group) {
         var load = group instanceof DataGroupMember data ? load(data) : null;
         return new NodeStatus.Led(
-                group.name(),
-                group.lastEntry(),
-                followers(group),
-                group.term(),
-                committedVoters(group),
-                load == null ? 0 : load.total().sizeBytes(),
-                load);
+                group.name(), group.lastEntry(), followers(group), group.term(), committedVoters(group), load);
     }
 
     private static @Nullable Voters committedVoters(RaftGroupMember<?> group) {

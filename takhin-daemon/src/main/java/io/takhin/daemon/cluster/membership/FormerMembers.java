@@ -69,7 +69,7 @@ final class FormerMembers {
     }
 
     private static Stream<Integer> members(Configuration configuration) {
-        return Stream.of(configuration.voters(), configuration.listeners(), configuration.coming())
+        return Stream.of(configuration.voters(), configuration.learners(), configuration.pending())
                 .flatMap(List::stream);
     }
 

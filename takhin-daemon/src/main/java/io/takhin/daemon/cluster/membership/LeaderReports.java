@@ -49,10 +49,8 @@ public final class LeaderReports {
                 ? new Report(known.leader, known.led, known.committed, false)
                 : known);
         for (var led : status.led()) {
-            if (led.term() != null) {
-                reports.merge(
-                        led.group(), new Report(status.nodeId(), led, led.configuration(), true), LeaderReports::newer);
-            }
+            reports.merge(
+                    led.group(), new Report(status.nodeId(), led, led.configuration(), true), LeaderReports::newer);
         }
         signalAppends(status);
         var placement = groups.image().control().placement();
@@ -87,7 +85,7 @@ public final class LeaderReports {
     }
 
     private static Report newer(Report known, Report next) {
-        if (Objects.requireNonNull(next.led.term()) < Objects.requireNonNull(known.led.term())) {
+        if (next.led.term() < known.led.term()) {
             return known;
         }
         return next.committed == null ? new Report(next.leader, next.led, known.committed, true) : next;

@@ -3,7 +3,6 @@ package io.takhin.daemon.cluster.membership;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
@@ -86,8 +85,7 @@ public final class MemberMonitor {
     private List<RaftMember> relays() {
         var members = group.members();
         return List.copyOf(lastAnswers.values()).stream()
-                .filter(last -> answers(last.status.nodeId())
-                        && last.status.featureLevels().newest() >= FeatureLevel.RELAYS)
+                .filter(last -> answers(last.status.nodeId()))
                 .sorted(Comparator.comparingLong(last -> startNanos - last.atNanos))
                 .flatMap(last -> members.stream().filter(member -> member.id() == last.status.nodeId()))
                 .toList();

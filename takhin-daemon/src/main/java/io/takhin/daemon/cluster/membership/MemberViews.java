@@ -58,7 +58,7 @@ public record MemberViews(
         if (members.votes(id)) {
             return MembersList.Role.VOTER;
         }
-        return members.member(id).isPresent() ? MembersList.Role.LISTENER : MembersList.Role.JOINING;
+        return members.member(id).isPresent() ? MembersList.Role.LEARNER : MembersList.Role.JOINING;
     }
 
     /** The node that the change is adding, if it is not a member yet. */

@@ -45,7 +45,7 @@ public record MembershipRequests(
     public MembershipReply add(MembersAdd.Request request, Duration timeout) {
         var node = new NodeAddress(MemberArguments.id(request.id()), MemberArguments.address(request.address()));
         return run(
-                before -> MembershipPlan.add(before, node, request.listener(), request.keepListener()),
+                before -> MembershipPlan.add(before, node, request.learner(), request.keepLearner()),
                 new How(request.dryRun(), false, false),
                 timeout);
     }

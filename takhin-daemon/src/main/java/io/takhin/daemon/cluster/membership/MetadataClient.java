@@ -87,7 +87,7 @@ public final class MetadataClient {
     }
 
     private static AdminError error(Rejection rejection) {
-        return rejection.reason() == Rejection.Reason.CHANGE_UNDER_WAY
+        return rejection.reason() == Rejection.Reason.CHANGE_IN_PROGRESS
                 ? AdminError.of(ErrorCode.CONFLICT, rejection.message())
                         .withHint("see its progress with: takhin members")
                 : rejection.reason() == Rejection.Reason.INVALID_REQUEST

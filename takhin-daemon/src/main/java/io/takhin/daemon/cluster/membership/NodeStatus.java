@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  * @param complete the index up to which it has applied each data group that lacks no records on this node, by name;
  *     null while it waits to be added
  * @param spareBytes the free space on its disk beyond the reserve, null while it waits to be added
- * @param security see {@link ClusterView.Node#security}; null from nodes that support only feature level 5
+ * @param security see {@link ClusterView.Node#security}
  * @param leaderless for each data group whose replica on the node knows no leader, by name, the voters that an election
- *     needs according to that replica; null if there is none, and from such nodes
+ *     needs according to that replica; null if there is none
  * @param offline the partitions whose replica on the node is offline, at most {@link #OFFLINE_MAX}; null if there is
- *     none, and from such nodes
+ *     none
  * @param recoveredAt the last entry of the metadata log that the last forced recovery kept; null if the node had no
  *     part in one
  */
@@ -66,7 +66,7 @@ public record NodeStatus(
         @Nullable Map<String, Long> placed,
         @Nullable Map<String, Long> complete,
         @Nullable Long spareBytes,
-        @Nullable Map<String, String> security,
+        Map<String, String> security,
         @Nullable Map<String, Voters> leaderless,
         @Nullable List<PartitionId> offline,
         @Nullable LogPosition recoveredAt) {
@@ -111,25 +111,10 @@ public record NodeStatus(
         public static final Levels OWN = new Levels(FeatureLevel.OLDEST, FeatureLevel.NEWEST);
     }
 
-    /** See {@link ClusterView.Node#security}. */
-    public Map<String, String> listenerSecurity() {
-        return security == null ? Map.of() : security;
-    }
-
     /** The node as a reachable voter, without its Raft address. */
     ClusterView.Node node() {
         return new ClusterView.Node(
-                nodeId,
-                "",
-                kafka,
-                admin,
-                true,
-                true,
-                version,
-                featureLevels.newest(),
-                listeners,
-                rack,
-                listenerSecurity());
+                nodeId, "", kafka, admin, true, true, version, featureLevels.newest(), listeners, rack, security);
     }
 
     /** Whether the node has carried out this version of the placement of a data group. */
@@ -180,10 +165,10 @@ public record NodeStatus(
      *
      * @param index the log index of this configuration
      * @param applied whether it is committed, and all entries before it are applied
-     * @param coming the nodes that belong to some step of the membership change in progress
+     * @param pending the nodes that belong to some step of the membership change in progress
      */
     public record Configuration(
-            long index, boolean applied, List<Integer> voters, List<Integer> listeners, List<Integer> coming) {
+            long index, boolean applied, List<Integer> voters, List<Integer> learners, List<Integer> pending) {
 
         /** An empty configuration. */
         public static final Configuration NONE = new Configuration(-1, false, List.of(), List.of(), List.of());
@@ -191,13 +176,13 @@ public record NodeStatus(
         /** Copies the lists. */
         public Configuration {
             voters = List.copyOf(voters);
-            listeners = List.copyOf(listeners);
-            coming = List.copyOf(coming);
+            learners = List.copyOf(learners);
+            pending = List.copyOf(pending);
         }
 
         /** Whether a node belongs to it, or will during the change in progress. */
         public boolean has(int id) {
-            return voters.contains(id) || listeners.contains(id) || coming.contains(id);
+            return voters.contains(id) || learners.contains(id) || pending.contains(id);
         }
     }
 
@@ -209,17 +194,15 @@ public record NodeStatus(
      * @param followers the progress of each follower, including nodes that are catching up to join
      * @param term its term
      * @param configuration its voters, null while a configuration is not committed yet
-     * @param sizeBytes the size of the records of its partitions, null for the metadata group
-     * @param load what its partitions store and are written; null for the metadata group, and from nodes that support
-     *     only feature level 5
+     * @param load what its partitions store and are written; null for the metadata group
      */
     public record Led(
             String group,
             long lastIndex,
             List<Follower> followers,
-            @Nullable Long term,
+            long term,
             @Nullable Voters configuration,
-            @Nullable Long sizeBytes,
+
             @Nullable DataGroupLoad load) {
 
         /** Copies the list. */

@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.MetadataVotes;
@@ -70,7 +69,7 @@ public record VoteDriver(RaftGroups groups, MemberMonitor monitor, Supplier<Stri
     /** Empty if the cluster can't have standbys: without placements all Raft groups have the same voters. */
     private Optional<MetadataVotes> votes(Membership members, int leader) {
         var image = groups.image();
-        if (!image.control().isPlaced() || image.featureLevel() < FeatureLevel.METADATA_STANDBYS) {
+        if (!image.control().isPlaced()) {
             return Optional.empty();
         }
         var standbys = groups.metadata().standbys();

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity of the node that owns a data directory, stored in {@code node.json}.
  *
- * <p>An initial voter starts in stage ASKING, until its peers admit it. Other nodes, and an only initial voter, start
- * as MEMBER. A FORMED node has Raft logs, and does not start without them.
+ * <p>An initial voter starts in stage AWAITING_ADMISSION, until its peers admit it. Other nodes, and an only initial
+ * voter, start as MEMBER. A FORMED node has Raft logs, and does not start without them.
  *
  * @param dataGroups the cluster's number of data groups
  * @param initialVoters the initial voters, each {@code ID@HOST:PORT}; empty for a node that was added later
@@ -46,7 +46,7 @@ public record NodeIdentity(
     /** The stages of becoming a member. */
     public enum Stage {
         /** The node is an initial voter that waits for the others to confirm that it has not been a member before. */
-        ASKING,
+        AWAITING_ADMISSION,
         /** The node may vote. */
         MEMBER,
         /** The node has Raft logs. */
@@ -55,7 +55,6 @@ public record NodeIdentity(
 
     private static final String FILE = "node.json";
 
-    /** Files without a version were written before the joined index was added. */
     private static final int VERSION = 1;
 
     /** Copies the list. */
@@ -180,19 +179,18 @@ public record NodeIdentity(
     public static Optional<NodeIdentity> of(Path directory) throws IOException {
         var file = directory.resolve(FILE);
         return Files.exists(file)
-                ? Optional.of(NodeFiles.read(file, NodeIdentity.class).upgraded(file))
+                ? Optional.of(NodeFiles.read(file, NodeIdentity.class).supported(file))
                 : Optional.empty();
     }
 
-    private NodeIdentity upgraded(Path file) {
+    private NodeIdentity supported(Path file) {
         if (version > VERSION) {
             throw new TakhinException(AdminError.of(
                             ErrorCode.CONFLICT,
                             file + " has format " + version + ", but this release supports only " + VERSION)
                     .withHint("start the node with the release that it last ran with"));
         }
-        // A node that was added to a running cluster has no initial voters and joined after them.
-        return version == 0 && initialVoters.isEmpty() ? joined(recoveries, 1) : this;
+        return this;
     }
 
     /** Whether the directory belongs to this node and cluster; an empty cluster id matches any. */

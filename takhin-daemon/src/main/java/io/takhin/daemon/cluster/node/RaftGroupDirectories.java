@@ -82,7 +82,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
     }
 
     private Path snapshotDirectory(String group) {
-        return options.directory().resolve("checkpoint").resolve(group);
+        return options.directory().resolve("snapshots").resolve(group);
     }
 
     private boolean isFormed() throws IOException {

@@ -7,7 +7,6 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -58,7 +57,6 @@ public final class PartitionAppends {
                                         : append(id, open, request))
                         : forward(
                                 new AppendEntry.Item(id, request.origin(), request.batches()),
-                                FeatureLevel.OLDEST,
                                 elsewhere.client(assigned.number())));
     }
 
@@ -72,14 +70,6 @@ public final class PartitionAppends {
 
     private CompletableFuture<Outcome<Appended>> append(
             PartitionId id, PartitionLookup.Open open, AppendRequest request) {
-        if (request.batches().remaining() > RaftSettings.APPEND_BYTES_MAX
-                && !open.group().allowsParts()) {
-            return refused(new Rejection(
-                    Reason.RECORD_TOO_LARGE,
-                    request.batches().remaining() + " bytes in one request exceed the limit of "
-                            + RaftSettings.APPEND_BYTES_MAX
-                            + " that applies until the cluster is upgraded: run takhin cluster upgrade"));
-        }
         var group = open.group();
         if (request.leaderOnly() && !group.leads() && !group.takesOver()) {
             return refused(new Rejection(
@@ -116,18 +106,15 @@ public final class PartitionAppends {
         }
         var answer = leads
                 ? group.appendInOrder(id, batches)
-                : forward(
-                        new AppendEntry.Item(id, batches.origin(), batches.batches()),
-                        group.machine().image().featureLevel(),
-                        group.client());
+                : forward(new AppendEntry.Item(id, batches.origin(), batches.batches()), group.client());
+
         return answer.thenApply(outcome -> group.hasNewLeader(TIMEOUT) ? refusedForNow(outcome) : outcome);
     }
 
-    private CompletableFuture<Outcome<Appended>> forward(
-            AppendEntry.Item item, int featureLevel, RaftGroupClient client) {
+    private CompletableFuture<Outcome<Appended>> forward(AppendEntry.Item item, RaftGroupClient client) {
         var entry = item.batches().remaining() > RaftSettings.APPEND_BYTES_MAX
                 ? AppendEntry.withoutCopy(clock.millis(), item)
-                : List.of(new AppendEntry(clock.millis(), List.of(item)).toBytes(featureLevel));
+                : List.of(new AppendEntry(clock.millis(), List.of(item)).toBytes());
         forwarding.incrementAndGet();
         return client.send(entry, TIMEOUT)
                 .whenComplete((_, _) -> forwarding.decrementAndGet())

@@ -16,7 +16,6 @@ import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -46,7 +45,7 @@ public record DataGroupRecovery(
         Peers peers,
         InstantSource clock) {
 
-    private static final long REGROUPING_NANOS = 5_000_000_000L;
+    private static final long HANDOVER_STEP_NANOS = 5_000_000_000L;
 
     /** A node may have renewed its lease this much later than it last answered this node, which polls it. */
     private static final Duration POLL_MARGIN = Duration.ofSeconds(1);
@@ -58,7 +57,7 @@ public record DataGroupRecovery(
         if (!request.dryRun()) {
             awaitExpiredLeases(request.group(), deadline);
         }
-        awaitOtherRegrouping(request.group(), deadline);
+        awaitOtherHandoverStep(request.group(), deadline);
         var image = metadata.image();
         var lost = image.control().placed().stream()
                 .filter(placement -> RaftGroupIds.dataName(placement.group()).equals(request.group()))
@@ -69,10 +68,9 @@ public record DataGroupRecovery(
                 .replacement(lost, survivor)
                 .orElseThrow(() -> TakhinException.of(ErrorCode.REFUSED, "no node can get a new data group now"));
         if (!request.dryRun()) {
-            boolean hasTransactions = image.featureLevel() >= FeatureLevel.TRANSACTIONS_IN_DOUBT
-                    && image.topic(TopicNames.TRANSACTION_STATE)
-                            .filter(topic -> topic.groups().contains(lost.group()))
-                            .isPresent();
+            boolean hasTransactions = image.topic(TopicNames.TRANSACTION_STATE)
+                    .filter(topic -> topic.groups().contains(lost.group()))
+                    .isPresent();
             metadata.command(
                     new MetadataCommand.ReplaceGroup(
                             next, survivor.isEmpty() ? true : null, hasTransactions ? clock.millis() : null),
@@ -115,13 +113,13 @@ public record DataGroupRecovery(
         var _ = groups.signals().await(Optional::empty, end);
     }
 
-    /** Only one regrouping runs at a time. One of data groups that have their leaders ends within seconds. */
-    private void awaitOtherRegrouping(String group, long deadline) {
-        long end = Math.min(deadline, groups.time().nanoTime() + REGROUPING_NANOS);
+    /** Only one handover step runs at a time. One of data groups that have their leaders ends within seconds. */
+    private void awaitOtherHandoverStep(String group, long deadline) {
+        long end = Math.min(deadline, groups.time().nanoTime() + HANDOVER_STEP_NANOS);
         var _ = groups.signals()
                 .await(
                         () -> {
-                            var running = metadata.control().placement().regrouping();
+                            var running = metadata.control().placement().handoverStep();
                             return Optional.of(true)
                                     .filter(_ -> running == null
                                             || RaftGroupIds.dataName(running.from())
@@ -163,7 +161,6 @@ public record DataGroupRecovery(
         // The group that this one was taking partitions from may have other survivors.
         var best = logs.best()
                 .or(() -> Optional.ofNullable(lost.parent())
-                        .filter(_ -> metadata.image().featureLevel() >= FeatureLevel.REPEATED_RECOVERY)
                         .flatMap(parent -> logs(parent).best()));
         if (best.isEmpty() && !Boolean.TRUE.equals(request.allowEmpty())) {
             var unreachable = groups.metadata().members().stream()
@@ -196,13 +193,13 @@ public record DataGroupRecovery(
      */
     private Optional<SurvivingLogs.Log> query(int group, RaftMember member) {
         try {
-            var answer = RegroupingRequests.get(
+            var answer = HandoverRequests.get(
                     peers.time(), peers.query(ids.data(group), member, new ReplicaQuery.InspectLog(false)));
             var end = RecordJson.read(answer, LogEnd.class, RecordJson.Unknown.IGNORE);
             return Optional.of(
                     new SurvivingLogs.Log(member.id(), end.term(), end.index(), end.voters(), end.complete()));
         } catch (IOException e) {
-            // A node at feature level 5 does not answer for a replica that waits to be added.
+            // The node has no replica, or has a new directory and waits to be admitted.
             if (e.getCause() instanceof ExecutionException failed
                     && (failed.getCause() instanceof UnknownRaftGroupException
                             || failed.getCause() instanceof PeerNotReadyException)) {

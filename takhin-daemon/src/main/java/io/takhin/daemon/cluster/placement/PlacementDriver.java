@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link PlacementPlanner} on the metadata leader. It gives the planner this node's view of the nodes and data
- * groups, proposes the resulting commands, and lets the {@link Regrouper} carry out the steps of a split.
+ * groups, proposes the resulting commands, and lets the {@link HandoverRunner} carry out the steps of a split.
  */
 public final class PlacementDriver {
 
@@ -42,7 +42,7 @@ public final class PlacementDriver {
     private final MemberMonitor monitor;
     private final DataGroupLocations locations;
     private final MetadataClient metadata;
-    private final Regrouper regrouper;
+    private final HandoverRunner handovers;
     private final Duration replaceAfter;
     private final Supplier<NodeStatus> own;
 
@@ -61,7 +61,7 @@ public final class PlacementDriver {
             Peers peers,
             Duration replaceAfter,
             Supplier<NodeStatus> own) {
-        this.regrouper = new Regrouper(new RegroupingRequests(locations, groups, ids, peers));
+        this.handovers = new HandoverRunner(new HandoverRequests(locations, groups, ids, peers));
         this.groups = groups;
         this.monitor = monitor;
         this.locations = locations;
@@ -77,7 +77,7 @@ public final class PlacementDriver {
             before = metadata.control().placement();
             move(planner(metadata.image()).nextMoves());
             planner(metadata.image()).nextCommand().ifPresent(this::propose);
-            regroup();
+            runHandoverStep();
         }
     }
 
@@ -115,18 +115,18 @@ public final class PlacementDriver {
         metadata.propose(command);
     }
 
-    private void regroup() {
+    private void runHandoverStep() {
         var now = groups.metadata().machine().newest();
-        var regrouping = now.image().control().placement().regrouping();
-        if (regrouping == null) {
+        var step = now.image().control().placement().handoverStep();
+        if (step == null) {
             return;
         }
         var event = LOG.atInfo()
-                .addKeyValue("from", RaftGroupIds.dataName(regrouping.from()))
-                .addKeyValue("to", RaftGroupIds.dataName(regrouping.to()))
-                .addKeyValue("partitions", regrouping.partitions().size());
+                .addKeyValue("from", RaftGroupIds.dataName(step.from()))
+                .addKeyValue("to", RaftGroupIds.dataName(step.to()))
+                .addKeyValue("partitions", step.partitions().size());
         try {
-            metadata.propose(regrouper.run(regrouping, now.image(), now.index()));
+            metadata.propose(handovers.run(step, now.image(), now.index()));
             event.log("Partitions changed their data group");
         } catch (IOException e) {
             event.addKeyValue("reason", e.getMessage()).log("Partitions could not change their data group yet");

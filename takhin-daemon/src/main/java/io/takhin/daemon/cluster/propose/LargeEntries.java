@@ -23,9 +23,8 @@ public final class LargeEntries {
     }
 
     /**
-     * Submits the entry that consists of these buffers, which must not change until the future completes. Needs
-     * {@link io.takhin.daemon.core.FeatureLevel#ENTRIES_IN_PARTS}. The outcome is unknown only if that of the last part
-     * is.
+     * Submits the entry that consists of these buffers, which must not change until the future completes. The outcome
+     * is unknown only if that of the last part is.
      */
     public CompletableFuture<Outcome<byte[]>> submit(List<ByteBuffer> entry) {
         return CompletableFuture.supplyAsync(

@@ -23,7 +23,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -73,7 +72,6 @@ public final class Proposer implements AutoCloseable {
     private final Submitter submitter;
     private final Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts;
     private final BooleanSupplier takingOver;
-    private final IntSupplier featureLevel;
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final Thread thread;
@@ -121,14 +119,12 @@ public final class Proposer implements AutoCloseable {
             Submitter submitter,
             Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts,
             BooleanSupplier takingOver,
-            IntSupplier featureLevel,
             Clock clock,
             LongSupplier nanoTime,
             ThreadFactory threads) {
         this.submitter = submitter;
         this.inParts = inParts;
         this.takingOver = takingOver;
-        this.featureLevel = featureLevel;
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.thread = threads.newThread(this::run);
@@ -287,7 +283,7 @@ public final class Proposer implements AutoCloseable {
                 : submitter.submit(new AppendEntry(
                                 clock.millis(),
                                 batch.stream().map(Pending::item).toList())
-                        .toBytes(featureLevel.getAsInt()));
+                        .toBytes());
         var _ = submitted.whenComplete((outcome, failure) -> {
             if (first.isLarge()) {
                 release(first.partition);

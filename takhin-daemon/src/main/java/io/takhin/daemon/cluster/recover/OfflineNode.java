@@ -166,10 +166,10 @@ public final class OfflineNode {
                 rename(id);
             }
         }
-        var snapshots = directory.resolve("checkpoint").resolve(RaftGroupIds.METADATA);
+        var snapshots = directory.resolve("snapshots").resolve(RaftGroupIds.METADATA);
         if (Files.exists(snapshots)) {
             Files.move(snapshots, backup().resolve("metadata-snapshots"));
-            DurableFiles.syncDirectory(directory.resolve("checkpoint"));
+            DurableFiles.syncDirectory(directory.resolve("snapshots"));
         }
         DurableFiles.deleteTree(directory.resolve("meta"));
         var raft = NodeVolumes.raft(directory);
@@ -264,7 +264,7 @@ public final class OfflineNode {
     }
 
     private Optional<Snapshot> newest(String name) throws IOException {
-        return new SnapshotDirectory(directory.resolve("checkpoint").resolve(name)).newest();
+        return new SnapshotDirectory(directory.resolve("snapshots").resolve(name)).newest();
     }
 
     private RaftGroupIds ids(NodeIdentity known) {

@@ -1,10 +1,7 @@
 package io.takhin.daemon.cluster.topic;
 
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
-import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
-import io.takhin.daemon.cluster.group.RaftGroupClient;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.DataGroupChoice;
@@ -44,7 +41,7 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
             Supplier<CompletableFuture<Outcome<TopicState>>> change, int attempts) {
         return change.get()
                 .thenCompose(outcome -> outcome instanceof Outcome.Rejected<TopicState>(var rejection)
-                                && rejection.reason() == Reason.CHANGE_UNDER_WAY
+                                && rejection.reason() == Reason.CHANGE_IN_PROGRESS
                         ? attempts > 1 ? repeated(change, attempts - 1) : refused(Reason.NOT_READY, rejection.message())
                         : CompletableFuture.completedFuture(outcome));
     }
@@ -60,32 +57,10 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
             MetadataCommand command,
             Function<DataGroupChoice, MetadataCommand> with) {
         return image.control().isPlaced()
-                        && image.featureLevel() >= FeatureLevel.ELASTIC_GROUPS
                         && partitions > 0
                         && MetadataMachine.decide(image, command) instanceof Decision.Accepted
                 ? cluster.groupsFor(image, replicas, partitions).map(with)
                 : Outcome.done(command);
-    }
-
-    /**
-     * Below {@link FeatureLevel#ELASTIC_GROUPS} a topic can't bring its data groups along, so they are added before it,
-     * once it is known to be valid.
-     */
-    CompletableFuture<Outcome<Boolean>> withLevelFiveGroups(MetadataCommand.CreateTopic create, ChangeOptions how) {
-        if (!metadata.groups().image().control().isPlaced()
-                || metadata.groups().image().featureLevel() >= FeatureLevel.ELASTIC_GROUPS) {
-            return CompletableFuture.completedFuture(Outcome.done(true));
-        }
-        return metadata.refresh(how.timeout())
-                .thenApply(now -> now.flatMap(image -> metadata.dryRun(create)
-                        .flatMap(_ -> cluster.groupsFor(image, create.replicationFactor(), create.partitions()))))
-                .thenCompose(whenDone(choice -> choice.added().isEmpty() || how.dryRun()
-                        ? CompletableFuture.completedFuture(Outcome.done(true))
-                        : metadata.command(
-                                        new MetadataCommand.PlaceGroups(choice.added()),
-                                        how.timeout(),
-                                        RaftGroupClient.UNKNOWN)
-                                .thenApply(outcome -> outcome.map(_ -> true))));
     }
 
     /** The command that adds partitions to a topic, with their data groups. */

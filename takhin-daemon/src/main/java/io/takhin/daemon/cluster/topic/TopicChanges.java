@@ -116,12 +116,11 @@ public final class TopicChanges {
         Supplier<CompletableFuture<Outcome<TopicState>>> creation = () -> chooser.choosing(
                 wanted,
                 how,
-                () -> chooser.withLevelFiveGroups(command, how)
-                        .thenCompose(whenDone(_ -> run(
-                                image -> chooser.chosen(image, wanted, partitions, command, command::in),
-                                after -> after.topic(id),
-                                how,
-                                (reply, _) -> created(id, reply)))));
+                () -> run(
+                        image -> chooser.chosen(image, wanted, partitions, command, command::in),
+                        after -> after.topic(id),
+                        how,
+                        (reply, _) -> created(id, reply)));
         // A coordinator's topic is created by its first client, which may be the consumer that drains a full cluster.
         return PartitionCapacity.isReserved(topic.name(), partitions)
                 ? unless(space.refusal(AppendOrigin.COORDINATOR), creation)

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param groups the placements by ascending number; empty while the cluster has few nodes and all of them have all
  *     groups. Retired groups are left out, except for the one with the highest number, so that no number is used twice
  * @param emptied ids of the nodes whose replicas move to other nodes
- * @param regrouping the partitions that change their data group at this moment, null for none
+ * @param handoverStep the partitions that change their data group at this moment, null for none
  * @param requests see {@link #requested}; null for none
  * @param retiredTerm a term that no retired data group is known to have exceeded; null if none was retired
- * @param firstGroups the number of data groups when they were first placed, which the operator may have chosen; null if
- *     that was at feature level 5
+ * @param firstGroups the number of data groups when they were first placed, which the operator may have chosen; 0
+ *     before
  * @param transactionsRecoveredMs when a data group with the state of transactions was last recovered, in ms since the
  *     epoch; null if never
  */
@@ -27,15 +27,15 @@ public record ClusterPlacement(
         boolean balancing,
         List<DataGroupPlacement> groups,
         List<Integer> emptied,
-        @Nullable Regrouping regrouping,
+        @Nullable HandoverStep handoverStep,
         @Nullable List<RequestedMove> requests,
         @Nullable Long retiredTerm,
-        @Nullable Integer firstGroups,
+        int firstGroups,
         @Nullable Long transactionsRecoveredMs) {
 
     /** Every voter has all data groups. */
     public static final ClusterPlacement NONE =
-            new ClusterPlacement(false, List.of(), List.of(), null, null, null, null, null);
+            new ClusterPlacement(false, List.of(), List.of(), null, null, null, 0, null);
 
     /** Sorts the lists. */
     public ClusterPlacement {
@@ -105,7 +105,7 @@ public record ClusterPlacement(
                 balancing,
                 kept,
                 emptied,
-                regrouping,
+                handoverStep,
                 requests,
                 Math.max(term, Objects.requireNonNullElse(retiredTerm, 0L)),
                 firstGroups,
@@ -115,21 +115,35 @@ public record ClusterPlacement(
     /** A copy that remembers its present number of data groups as {@link #firstGroups}. */
     ClusterPlacement first() {
         return new ClusterPlacement(
-                balancing, groups, emptied, regrouping, requests, retiredTerm, groups.size(), transactionsRecoveredMs);
+                balancing,
+                groups,
+                emptied,
+                handoverStep,
+                requests,
+                retiredTerm,
+                groups.size(),
+                transactionsRecoveredMs);
     }
 
     ClusterPlacement withTransactionsRecovered(long atMs) {
-        return new ClusterPlacement(balancing, groups, emptied, regrouping, requests, retiredTerm, firstGroups, atMs);
+        return new ClusterPlacement(balancing, groups, emptied, handoverStep, requests, retiredTerm, firstGroups, atMs);
     }
 
     ClusterPlacement balancing(boolean on) {
         return new ClusterPlacement(
-                on, groups, emptied, regrouping, requests, retiredTerm, firstGroups, transactionsRecoveredMs);
+                on, groups, emptied, handoverStep, requests, retiredTerm, firstGroups, transactionsRecoveredMs);
     }
 
     ClusterPlacement of(List<DataGroupPlacement> newGroups) {
         return new ClusterPlacement(
-                balancing, newGroups, emptied, regrouping, requests, retiredTerm, firstGroups, transactionsRecoveredMs);
+                balancing,
+                newGroups,
+                emptied,
+                handoverStep,
+                requests,
+                retiredTerm,
+                firstGroups,
+                transactionsRecoveredMs);
     }
 
     /** The placement of a data group, which may be retired; empty if it never had one. */
@@ -148,16 +162,16 @@ public record ClusterPlacement(
 
     ClusterPlacement emptying(List<Integer> nodes) {
         return new ClusterPlacement(
-                balancing, groups, nodes, regrouping, requests, retiredTerm, firstGroups, transactionsRecoveredMs);
+                balancing, groups, nodes, handoverStep, requests, retiredTerm, firstGroups, transactionsRecoveredMs);
     }
 
-    ClusterPlacement regrouping(@Nullable Regrouping now) {
+    ClusterPlacement handoverStep(@Nullable HandoverStep now) {
         return new ClusterPlacement(
                 balancing, groups, emptied, now, requests, retiredTerm, firstGroups, transactionsRecoveredMs);
     }
 
     ClusterPlacement requesting(List<RequestedMove> moves) {
         return new ClusterPlacement(
-                balancing, groups, emptied, regrouping, moves, retiredTerm, firstGroups, transactionsRecoveredMs);
+                balancing, groups, emptied, handoverStep, moves, retiredTerm, firstGroups, transactionsRecoveredMs);
     }
 }

@@ -1,12 +1,11 @@
 package io.takhin.daemon.core.metadata;
 
-import static io.takhin.daemon.core.Rejection.Reason.CHANGE_UNDER_WAY;
+import static io.takhin.daemon.core.Rejection.Reason.CHANGE_IN_PROGRESS;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_CONFIG;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_REQUEST;
 import static io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
 
 import io.takhin.common.config.Limit;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand.AdvanceChange;
 import io.takhin.daemon.core.metadata.MetadataCommand.AlterNodeConfigs;
 import io.takhin.daemon.core.metadata.MetadataCommand.DrainNode;
@@ -25,9 +24,6 @@ final class ControlMachine {
             value = "refused with INVALID_CONFIG")
     private static final int CONFIG_CHARS_MAX = 500_000;
 
-    /** The limit below {@link FeatureLevel#WIDER_LIMITS}. */
-    private static final int FORMER_CONFIG_CHARS_MAX = 4096;
-
     private ControlMachine() {}
 
     /** Starts a change if none is in progress; the same change again has no effect. */
@@ -37,7 +33,8 @@ final class ControlMachine {
         if (running != null) {
             return running.id().equals(start.change().id())
                     ? Decision.accept()
-                    : Decision.reject(CHANGE_UNDER_WAY, "another membership change is in progress: " + running.what());
+                    : Decision.reject(
+                            CHANGE_IN_PROGRESS, "another membership change is in progress: " + running.what());
         }
         if (control.last().equals(start.change().id())) {
             return Decision.accept();
@@ -45,7 +42,7 @@ final class ControlMachine {
         return control.last().equals(start.last())
                 ? Decision.accept(new ControlReplaced(
                         PlacementMachine.pinned(image, start.change()).with(start.change())))
-                : Decision.reject(CHANGE_UNDER_WAY, "the membership has changed since this change was planned");
+                : Decision.reject(CHANGE_IN_PROGRESS, "the membership has changed since this change was planned");
     }
 
     /** Advances a change to its next step, or ends it after the last one. Outdated commands have no effect. */
@@ -109,8 +106,7 @@ final class ControlMachine {
         return changed(control, now -> now.heldUntil(untilMs));
     }
 
-    static Decision alterConfigs(ClusterControl control, AlterNodeConfigs alter, int featureLevel) {
-        int charsMax = featureLevel >= FeatureLevel.WIDER_LIMITS ? CONFIG_CHARS_MAX : FORMER_CONFIG_CHARS_MAX;
+    static Decision alterConfigs(ClusterControl control, AlterNodeConfigs alter) {
         var both = alter.remove().stream().filter(alter.set()::containsKey).findFirst();
         if (both.isPresent()) {
             return Decision.reject(INVALID_REQUEST, "config " + both.get() + " is both set and removed");
@@ -124,11 +120,11 @@ final class ControlMachine {
                 .mapToLong(config ->
                         config.getKey().length() + (long) config.getValue().length())
                 .sum();
-        return chars > charsMax
+        return chars > CONFIG_CHARS_MAX
                 ? Decision.reject(
                         INVALID_CONFIG,
-                        "the configs of nodes and consumer groups have at most " + charsMax + " characters, not "
-                                + chars)
+                        "the configs of nodes and consumer groups have at most " + CONFIG_CHARS_MAX
+                                + " characters, not " + chars)
                 : changed(control, _ -> next);
     }
 

@@ -11,21 +11,16 @@ import java.util.stream.Stream;
 /**
  * The members of a cluster, by id.
  *
- * @param listeners the {@link #learners}, under Ratis's name for them, with which they are stored in Raft logs
+ * @param learners the members that replicate the logs without a vote
  */
-public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) {
+public record Membership(List<NodeAddress> voters, List<NodeAddress> learners) {
 
     private static final Comparator<NodeAddress> BY_ID = Comparator.comparingInt(NodeAddress::id);
 
     /** Copies and sorts the lists, so that equal memberships are equal. */
     public Membership {
         voters = voters.stream().sorted(BY_ID).toList();
-        listeners = listeners.stream().sorted(BY_ID).toList();
-    }
-
-    /** The members that replicate the logs without a vote. */
-    public List<NodeAddress> learners() {
-        return listeners;
+        learners = learners.stream().sorted(BY_ID).toList();
     }
 
     /** The number of votes needed for a decision. */
@@ -45,19 +40,19 @@ public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) 
 
     /** All members. */
     public Stream<NodeAddress> all() {
-        return Stream.concat(voters.stream(), listeners.stream());
+        return Stream.concat(voters.stream(), learners.stream());
     }
 
     /** A copy with another voter, which is no longer a learner. */
     public Membership withVoter(NodeAddress node) {
         var rest = without(node.id());
-        return new Membership(plus(rest.voters, node), rest.listeners);
+        return new Membership(plus(rest.voters, node), rest.learners);
     }
 
     /** A copy with another learner, which is no longer a voter. */
     public Membership withLearner(NodeAddress node) {
         var rest = without(node.id());
-        return new Membership(rest.voters, plus(rest.listeners, node));
+        return new Membership(rest.voters, plus(rest.learners, node));
     }
 
     /** A copy in which those of these nodes that are members vote. */
@@ -79,7 +74,7 @@ public record Membership(List<NodeAddress> voters, List<NodeAddress> listeners) 
     public Membership without(int id) {
         return new Membership(
                 voters.stream().filter(node -> node.id() != id).toList(),
-                listeners.stream().filter(node -> node.id() != id).toList());
+                learners.stream().filter(node -> node.id() != id).toList());
     }
 
     private static List<NodeAddress> plus(List<NodeAddress> nodes, NodeAddress node) {

@@ -162,18 +162,12 @@ public sealed interface MetadataCommand {
      * @param withoutRecords true if no node has the group any more, so that its partitions restart at offset 0; null
      *     otherwise
      * @param transactionsRecoveredMs the present time if the lost group has partitions of {@code __transaction_state},
-     *     in ms since the epoch; null otherwise, and below
-     *     {@link io.takhin.daemon.core.FeatureLevel#TRANSACTIONS_IN_DOUBT}
+     *     in ms since the epoch; null otherwise
      */
     record ReplaceGroup(
             DataGroupPlacement next,
             @Nullable Boolean withoutRecords,
             @Nullable Long transactionsRecoveredMs) implements MetadataCommand {}
-
-    /**
-     * The reassignment of a whole data group, which logs of feature level 5 contain. {@link RequestMoves} replaces it.
-     */
-    record ReassignGroup(int group, Reassignment reassignment) implements MetadataCommand {}
 
     /** Stores a client's requests for other replicas of partitions (KIP-455). */
     record RequestMoves(List<RequestedMove> moves) implements MetadataCommand {
@@ -208,13 +202,14 @@ public sealed interface MetadataCommand {
      */
     record RetireGroup(int group, long term) implements MetadataCommand {}
 
-    /** Starts to hand over partitions to another data group. Only one regrouping can be in progress. */
-    record StartRegrouping(Regrouping regrouping) implements MetadataCommand {}
+    /** Starts to hand over partitions to another data group. Only one handover step can be in progress. */
+    record StartHandoverStep(HandoverStep step) implements MetadataCommand {}
 
     /**
-     * Completes a regrouping: the partitions now belong to the new data group, and clients are directed to its leader.
+     * Completes a handover step: the partitions now belong to the new data group, and clients are directed to its
+     * leader.
      */
-    record EndRegrouping(Regrouping regrouping) implements MetadataCommand {}
+    record EndHandoverStep(HandoverStep step) implements MetadataCommand {}
 
     /**
      * Drains or undrains a node.

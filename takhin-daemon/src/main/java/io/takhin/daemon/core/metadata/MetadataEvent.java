@@ -31,9 +31,9 @@ public sealed interface MetadataEvent {
     }
 
     /** Partitions changed their data groups; these are the groups of all partitions. */
-    record TopicRegrouped(TopicId id, List<Integer> groups) implements MetadataEvent {
+    record PartitionsHandedOver(TopicId id, List<Integer> groups) implements MetadataEvent {
         /** Copies the list. */
-        public TopicRegrouped {
+        public PartitionsHandedOver {
             groups = List.copyOf(groups);
         }
     }

@@ -11,11 +11,11 @@ import io.takhin.daemon.core.metadata.MetadataEvent.ConfigsReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.FeatureLevelRaised;
 import io.takhin.daemon.core.metadata.MetadataEvent.PartitionsAdded;
+import io.takhin.daemon.core.metadata.MetadataEvent.PartitionsHandedOver;
 import io.takhin.daemon.core.metadata.MetadataEvent.ProducerIdsAllocated;
 import io.takhin.daemon.core.metadata.MetadataEvent.SecurityReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.TopicCreated;
 import io.takhin.daemon.core.metadata.MetadataEvent.TopicDeleted;
-import io.takhin.daemon.core.metadata.MetadataEvent.TopicRegrouped;
 import io.takhin.daemon.core.security.SecurityState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -220,7 +220,7 @@ public final class MetadataImage {
             case TopicCreated(var topic) -> created(topic);
             case TopicDeleted(var id) -> without(known(id));
             case PartitionsAdded added -> replacing(known(added.id()).with(added));
-            case TopicRegrouped(var id, var groups) -> replacing(known(id).withGroups(groups));
+            case PartitionsHandedOver(var id, var groups) -> replacing(known(id).withGroups(groups));
             case MetadataEvent.ReplicationFactorChanged(var id, var replicas) ->
                 replacing(known(id).withReplicationFactor(replicas));
             case MetadataEvent.TopicPromoted(var id) -> replacing(known(id).promoted());

@@ -27,14 +27,14 @@ import io.takhin.daemon.core.metadata.MetadataCommand.ChangeSecurity;
 import io.takhin.daemon.core.metadata.MetadataCommand.CreateTopic;
 import io.takhin.daemon.core.metadata.MetadataCommand.DeleteTopic;
 import io.takhin.daemon.core.metadata.MetadataCommand.DrainNode;
-import io.takhin.daemon.core.metadata.MetadataCommand.EndRegrouping;
+import io.takhin.daemon.core.metadata.MetadataCommand.EndHandoverStep;
 import io.takhin.daemon.core.metadata.MetadataCommand.FormatCluster;
 import io.takhin.daemon.core.metadata.MetadataCommand.HoldLeaders;
 import io.takhin.daemon.core.metadata.MetadataCommand.PlaceGroups;
 import io.takhin.daemon.core.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand.RollBackChange;
 import io.takhin.daemon.core.metadata.MetadataCommand.StartChange;
-import io.takhin.daemon.core.metadata.MetadataCommand.StartRegrouping;
+import io.takhin.daemon.core.metadata.MetadataCommand.StartHandoverStep;
 import io.takhin.daemon.core.metadata.MetadataEvent.ClusterFormatted;
 import io.takhin.daemon.core.metadata.MetadataEvent.ConfigsReplaced;
 import io.takhin.daemon.core.metadata.MetadataEvent.FeatureLevelRaised;
@@ -76,9 +76,6 @@ public final class MetadataMachine {
     @Limit(of = "Names and values of the configs of a topic together", value = "refused with INVALID_CONFIG")
     public static final int CONFIG_BYTES_MAX = 48 << 10;
 
-    /** The limit below {@link FeatureLevel#WIDER_LIMITS}, in characters of up to three bytes. */
-    public static final int CONFIG_CHARS_MAX = CONFIG_BYTES_MAX / 3;
-
     private static final String CLEANUP_POLICY = "cleanup.policy";
 
     private MetadataMachine() {}
@@ -107,8 +104,8 @@ public final class MetadataMachine {
                                 .<Decision>map(Decision.Rejected::new)
                                 .orElseGet(() -> ReassignmentMachine.delete(image, id)));
             case AddPartitions add -> ofStableTopic(image, add.id(), topic -> addPartitions(image, topic, add));
-            case AlterConfigs alter -> ofStableTopic(image, alter.id(), topic -> alterConfigs(image, topic, alter));
-            case AlterNodeConfigs alter -> ControlMachine.alterConfigs(image.control(), alter, image.featureLevel());
+            case AlterConfigs alter -> ofStableTopic(image, alter.id(), topic -> alterConfigs(topic, alter));
+            case AlterNodeConfigs alter -> ControlMachine.alterConfigs(image.control(), alter);
             case AllocateProducerIds(var count) -> allocate(image, count);
             case StartChange start -> ControlMachine.start(image, start);
             case AdvanceChange advance -> ControlMachine.advance(image.control(), advance);
@@ -116,10 +113,9 @@ public final class MetadataMachine {
             case AbandonChange abandon -> ControlMachine.abandon(image.control());
             case DrainNode drain -> ControlMachine.drain(image.control(), drain);
             case ChangeSecurity change -> changeSecurity(image, change);
-            case StartRegrouping(var regrouping) -> PlacementMachine.start(image, regrouping);
-            case EndRegrouping(var regrouping) -> PlacementMachine.end(image, regrouping);
+            case StartHandoverStep(var step) -> PlacementMachine.start(image, step);
+            case EndHandoverStep(var step) -> PlacementMachine.end(image, step);
             case MetadataCommand.ReplaceGroup replace -> PlacementMachine.replace(image, replace);
-            case MetadataCommand.ReassignGroup reassign -> ReassignmentMachine.reassign(image, reassign);
             case MetadataCommand.RequestMoves(var moves) -> ReassignmentMachine.request(image, moves);
             case MetadataCommand.SetReplicationFactor(var id, var replicas) ->
                 ofTopic(image, id, topic -> ReassignmentMachine.setReplicationFactor(image, topic, replicas));
@@ -163,10 +159,9 @@ public final class MetadataMachine {
         if (image.topic(create.name()).isPresent()) {
             return Decision.reject(TOPIC_EXISTS, "topic " + create.name() + " exists");
         }
-        var colliding =
-                image.featureLevel() >= FeatureLevel.WIDER_LIMITS && TopicNames.collidesWithInternal(create.name())
-                        ? Optional.of(TopicNames.collisionKey(create.name()))
-                        : image.colliding(create.name());
+        var colliding = TopicNames.collidesWithInternal(create.name())
+                ? Optional.of(TopicNames.collisionKey(create.name()))
+                : image.colliding(create.name());
         if (colliding.isPresent()) {
             return Decision.reject(
                     INVALID_TOPIC,
@@ -183,7 +178,7 @@ public final class MetadataMachine {
                     INVALID_REPLICATION_FACTOR,
                     "the replication factor is at least 1, not " + create.replicationFactor());
         }
-        var tooLong = tooLong(image, create.configs());
+        var tooLong = tooLong(create.configs());
         if (tooLong.isPresent()) {
             return Decision.reject(INVALID_CONFIG, tooLong.get());
         }
@@ -225,7 +220,7 @@ public final class MetadataMachine {
         if (total == topic.partitionCount()) {
             return Decision.accept();
         }
-        if (image.featureLevel() >= FeatureLevel.WIDER_LIMITS && TopicNames.isInternal(topic.name())) {
+        if (TopicNames.isInternal(topic.name())) {
             return Decision.reject(
                     INVALID_PARTITIONS,
                     "the number of partitions of " + topic.name()
@@ -266,7 +261,7 @@ public final class MetadataMachine {
                 .orElseGet(() -> Decision.accept(event));
     }
 
-    private static Decision alterConfigs(MetadataImage image, TopicState topic, AlterConfigs alter) {
+    private static Decision alterConfigs(TopicState topic, AlterConfigs alter) {
         var both = alter.remove().stream().filter(alter.set()::containsKey).findFirst();
         if (both.isPresent()) {
             return Decision.reject(INVALID_REQUEST, "config " + both.get() + " is both set and removed");
@@ -274,8 +269,7 @@ public final class MetadataMachine {
         var configs = new TreeMap<>(topic.configs());
         configs.putAll(alter.set());
         alter.remove().forEach(configs::remove);
-        if (image.featureLevel() >= FeatureLevel.WIDER_LIMITS
-                && TopicNames.isInternal(topic.name())
+        if (TopicNames.isInternal(topic.name())
                 && "compact".equals(topic.configs().get(CLEANUP_POLICY))
                 && !"compact".equals(configs.get(CLEANUP_POLICY))) {
             return Decision.reject(
@@ -283,7 +277,7 @@ public final class MetadataMachine {
                     "the cleanup.policy of " + topic.name()
                             + " can't change: retention would delete the state of coordinators");
         }
-        var tooLong = tooLong(image, configs);
+        var tooLong = tooLong(configs);
         if (tooLong.isPresent()) {
             return Decision.reject(INVALID_CONFIG, tooLong.get());
         }
@@ -293,8 +287,7 @@ public final class MetadataMachine {
     }
 
     private static Decision changeSecurity(MetadataImage image, ChangeSecurity command) {
-        return switch (SecurityMachine.decide(
-                image.security(), command.change(), command.secret(), image.featureLevel())) {
+        return switch (SecurityMachine.decide(image.security(), command.change(), command.secret())) {
             case Outcome.Done<SecurityState>(var next) ->
                 next.equals(image.security()) ? Decision.accept() : Decision.accept(new SecurityReplaced(next));
             case Outcome.Rejected<SecurityState>(var rejection) -> new Decision.Rejected(rejection);
@@ -310,19 +303,13 @@ public final class MetadataMachine {
         return Decision.accept(new ProducerIdsAllocated(image.nextProducerId(), count));
     }
 
-    private static Optional<String> tooLong(MetadataImage image, Map<String, String> configs) {
-        if (image.featureLevel() >= FeatureLevel.WIDER_LIMITS) {
-            long bytes = configs.entrySet().stream()
-                    .mapToLong(config -> (config.getKey() + config.getValue()).getBytes(StandardCharsets.UTF_8).length)
-                    .sum();
-            return bytes <= CONFIG_BYTES_MAX
-                    ? Optional.empty()
-                    : Optional.of("a topic's configs have at most " + CONFIG_BYTES_MAX + " bytes, not " + bytes);
-        }
-        long chars = TopicState.chars(configs);
-        return chars <= CONFIG_CHARS_MAX
+    private static Optional<String> tooLong(Map<String, String> configs) {
+        long bytes = configs.entrySet().stream()
+                .mapToLong(config -> (config.getKey() + config.getValue()).getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        return bytes <= CONFIG_BYTES_MAX
                 ? Optional.empty()
-                : Optional.of("a topic's configs have at most " + CONFIG_CHARS_MAX + " characters, not " + chars);
+                : Optional.of("a topic's configs have at most " + CONFIG_BYTES_MAX + " bytes, not " + bytes);
     }
 
     /**
@@ -330,11 +317,11 @@ public final class MetadataMachine {
      * The two groups could otherwise disagree about the topic.
      */
     static Decision ofStableTopic(MetadataImage image, TopicId id, Function<TopicState, Decision> decide) {
-        var regrouping = image.control().placement().regrouping();
+        var step = image.control().placement().handoverStep();
         return ofTopic(
                 image,
                 id,
-                topic -> regrouping != null && regrouping.has(topic)
+                topic -> step != null && step.has(topic)
                         ? Decision.reject(
                                 NOT_READY, "partitions of topic " + topic.name() + " are being moved; try again")
                         : decide.apply(topic));

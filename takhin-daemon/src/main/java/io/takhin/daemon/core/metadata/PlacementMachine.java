@@ -1,15 +1,14 @@
 package io.takhin.daemon.core.metadata;
 
-import static io.takhin.daemon.core.Rejection.Reason.CHANGE_UNDER_WAY;
+import static io.takhin.daemon.core.Rejection.Reason.CHANGE_IN_PROGRESS;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_REQUEST;
 
 import io.takhin.common.config.Limit;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand.Balance;
 import io.takhin.daemon.core.metadata.MetadataCommand.ReplaceGroup;
 import io.takhin.daemon.core.metadata.MetadataEvent.ClusterFormatted;
 import io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
-import io.takhin.daemon.core.metadata.MetadataEvent.TopicRegrouped;
+import io.takhin.daemon.core.metadata.MetadataEvent.PartitionsHandedOver;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -59,12 +58,12 @@ public final class PlacementMachine {
         for (var topic : image.topics()) {
             topic.groups().forEach(group -> replicas[group] = Math.max(replicas[group], topic.replicationFactor()));
         }
-        var pinned = image.control()
+        return image.control()
                 .placement()
                 .of(IntStream.range(0, replicas.length)
                         .mapToObj(group -> DataGroupPlacement.first(group, nodes, replicas[group], null, null))
-                        .toList());
-        return isElastic(image) ? pinned.first() : pinned;
+                        .toList())
+                .first();
     }
 
     /** Whether a cluster grows beyond the size up to which every voter has every data group. */
@@ -78,7 +77,7 @@ public final class PlacementMachine {
     static Decision balance(MetadataImage image, Balance balance) {
         var placement = image.control().placement();
         if (image.control().change() != null) {
-            return Decision.reject(CHANGE_UNDER_WAY, "a membership change is in progress; try again after it");
+            return Decision.reject(CHANGE_IN_PROGRESS, "a membership change is in progress; try again after it");
         }
         if (!balance.on()) {
             return accept(image, placement.balancing(false), List.of());
@@ -105,37 +104,28 @@ public final class PlacementMachine {
         var next = image.control().placement();
         for (var placement : wanted) {
             var known = next.group(placement.group());
-            if (!isValid(image, placement) || (known.isEmpty() && !isNext(image, next, placement))) {
+            if (!isValid(placement) || (known.isEmpty() && !isNext(next, placement))) {
                 return Decision.reject(INVALID_REQUEST, "invalid placement of data group " + placement.group());
             }
             if (known.isEmpty() ? !canSplit(next, placement) : isOutdated(next, known.get(), placement)) {
-                return Decision.reject(CHANGE_UNDER_WAY, "data group " + placement.group() + " has changed; try again");
+                return Decision.reject(
+                        CHANGE_IN_PROGRESS, "data group " + placement.group() + " has changed; try again");
             }
             next = known.isEmpty() ? next.with(placement) : changed(next, known.get(), placement);
         }
         return accept(image, next, List.of());
     }
 
-    private static boolean isValid(MetadataImage image, DataGroupPlacement placement) {
-        return (isElastic(image) || placement.group() < GROUPS_MAX)
-                && !placement.nodes().isEmpty()
-                && placement.replicas() > 0;
+    private static boolean isValid(DataGroupPlacement placement) {
+        return !placement.nodes().isEmpty() && placement.replicas() > 0;
     }
 
     /** Whether a data group can be added. There is always room for one that replaces a lost one. */
-    private static boolean isNext(MetadataImage image, ClusterPlacement all, DataGroupPlacement added) {
+    private static boolean isNext(ClusterPlacement all, DataGroupPlacement added) {
         return !all.groups().isEmpty()
                 && added.group() == all.nextNumber()
                 && added.seed() != null
-                && (!isElastic(image)
-                        || all.groups().stream()
-                                        .filter(group -> !group.isGivenUp())
-                                        .count()
-                                <= GROUPS_MAX);
-    }
-
-    private static boolean isElastic(MetadataImage image) {
-        return image.featureLevel() >= FeatureLevel.ELASTIC_GROUPS;
+                && all.groups().stream().filter(group -> !group.isGivenUp()).count() <= GROUPS_MAX;
     }
 
     /**
@@ -151,13 +141,13 @@ public final class PlacementMachine {
     }
 
     private static boolean isOutdated(ClusterPlacement all, DataGroupPlacement known, DataGroupPlacement wanted) {
-        var regrouping = all.regrouping();
+        var step = all.handoverStep();
         return wanted.version() != known.version()
                 || wanted.replicas() != known.replicas()
                 || (wanted.seed() != null && !wanted.seed().equals(known.seed()))
                 || (wanted.parent() != null && !wanted.parent().equals(known.parent()))
                 || (all.isSplitting(known.group()) && !wanted.nodes().equals(known.nodes()))
-                || (regrouping != null && regrouping.to() == known.group());
+                || (step != null && step.to() == known.group());
     }
 
     private static ClusterPlacement changed(ClusterPlacement all, DataGroupPlacement known, DataGroupPlacement wanted) {
@@ -191,7 +181,7 @@ public final class PlacementMachine {
                                 && added.parent() == null
                                 && added.replicas() == replicas);
         if (!current) {
-            return Decision.reject(CHANGE_UNDER_WAY, "the data groups have changed; try again");
+            return Decision.reject(CHANGE_IN_PROGRESS, "the data groups have changed; try again");
         }
         var added = place(image, choice.added());
         if (!(added instanceof Decision.Accepted(var ofGroups))) {
@@ -216,7 +206,7 @@ public final class PlacementMachine {
                 && all.group(child.group()).equals(Optional.of(child.complete()));
         return possible
                 ? accept(image, all.with(child), List.of())
-                : Decision.reject(CHANGE_UNDER_WAY, "data group " + child.group() + " has changed; try again");
+                : Decision.reject(CHANGE_IN_PROGRESS, "data group " + child.group() + " has changed; try again");
     }
 
     /** Retires a data group that has no partitions and is not the last one. */
@@ -229,7 +219,7 @@ public final class PlacementMachine {
                 && image.control().placed().size() > 1;
         return possible
                 ? accept(image, all.retiring(number, command.term()), List.of())
-                : Decision.reject(CHANGE_UNDER_WAY, "data group " + number + " is in use, or was retired meanwhile");
+                : Decision.reject(CHANGE_IN_PROGRESS, "data group " + number + " is in use, or was retired meanwhile");
     }
 
     /**
@@ -240,7 +230,7 @@ public final class PlacementMachine {
         var next = command.next();
         var all = image.control().placement();
         var lost = Optional.ofNullable(next.parent()).flatMap(all::group).filter(group -> !group.isGivenUp());
-        if (lost.isEmpty() || !isValid(image, next) || !isNext(image, all, next)) {
+        if (lost.isEmpty() || !isValid(next) || !isNext(all, next)) {
             return Decision.reject(INVALID_REQUEST, "there is no such data group, or it was replaced meanwhile");
         }
         // The lost group may itself be a replacement that has not got all partitions yet. The others then count as its
@@ -249,18 +239,15 @@ public final class PlacementMachine {
                 Optional.ofNullable(lost.get().parent()).flatMap(all::group).filter(DataGroupPlacement::isGivenUp);
         var ended = Stream.concat(lost.stream(), earlier.stream()).toList();
         var numbers = ended.stream().map(DataGroupPlacement::group).toList();
-        var regrouping = all.regrouping();
+        var step = all.handoverStep();
         boolean withoutRecords = Boolean.TRUE.equals(command.withoutRecords());
-        if (regrouping != null && !numbers.contains(regrouping.from())) {
+        if (step != null && !numbers.contains(step.from())) {
             return Decision.reject(
-                    CHANGE_UNDER_WAY,
-                    "partitions of data-" + regrouping.from() + " are changing their data group; try again, or"
+                    CHANGE_IN_PROGRESS,
+                    "partitions of data-" + step.from() + " are changing their data group; try again, or"
                             + " recover that group first");
         }
-        if (earlier.isPresent() && !withoutRecords && image.featureLevel() < FeatureLevel.REPEATED_RECOVERY) {
-            return Decision.reject(CHANGE_UNDER_WAY, "the data group is being recovered");
-        }
-        var after = all.regrouping(null)
+        var after = all.handoverStep(null)
                 .of(all.groups().stream()
                         .map(group -> Objects.equals(next.parent(), group.parent()) ? group.complete() : group)
                         .toList());
@@ -271,17 +258,17 @@ public final class PlacementMachine {
             after = after.withTransactionsRecovered(command.transactionsRecoveredMs());
         }
         return withoutRecords
-                ? accept(image, after.with(next.complete()), regrouped(image, numbers, next.group()))
+                ? accept(image, after.with(next.complete()), handedOver(image, numbers, next.group()))
                 : accept(
                         image,
                         after.with(next),
-                        regrouped(image, numbers.subList(1, numbers.size()), numbers.getFirst()));
+                        handedOver(image, numbers.subList(1, numbers.size()), numbers.getFirst()));
     }
 
-    private static List<MetadataEvent> regrouped(MetadataImage image, List<Integer> from, int to) {
+    private static List<MetadataEvent> handedOver(MetadataImage image, List<Integer> from, int to) {
         return image.topicsByName().stream()
                 .filter(topic -> !Collections.disjoint(topic.groups(), from))
-                .<MetadataEvent>map(topic -> new TopicRegrouped(
+                .<MetadataEvent>map(topic -> new PartitionsHandedOver(
                         topic.id(),
                         topic.groups().stream()
                                 .map(group -> from.contains(group) ? to : group)
@@ -290,38 +277,38 @@ public final class PlacementMachine {
     }
 
     /** Starts to hand over some partitions from the parent of a split to its child. */
-    static Decision start(MetadataImage image, Regrouping regrouping) {
+    static Decision start(MetadataImage image, HandoverStep step) {
         var all = image.control().placement();
-        if (regrouping.equals(all.regrouping())) {
+        if (step.equals(all.handoverStep())) {
             return Decision.accept();
         }
-        boolean possible = all.regrouping() == null
-                && regrouping.partitions().size() <= Regrouping.PARTITIONS_MAX
-                && all.group(regrouping.to())
-                        .filter(to -> Objects.equals(to.parent(), regrouping.from()))
+        boolean possible = all.handoverStep() == null
+                && step.partitions().size() <= HandoverStep.PARTITIONS_MAX
+                && all.group(step.to())
+                        .filter(to -> Objects.equals(to.parent(), step.from()))
                         .isPresent()
-                && regrouping.partitions().stream()
-                        .allMatch(partition -> image.groupOf(partition).equals(Optional.of(regrouping.from())));
+                && step.partitions().stream()
+                        .allMatch(partition -> image.groupOf(partition).equals(Optional.of(step.from())));
         return possible
-                ? accept(image, all.regrouping(regrouping), List.of())
-                : Decision.reject(CHANGE_UNDER_WAY, "these partitions can't change their data group now");
+                ? accept(image, all.handoverStep(step), List.of())
+                : Decision.reject(CHANGE_IN_PROGRESS, "these partitions can't change their data group now");
     }
 
     /**
-     * Ends a regrouping by assigning its partitions to the new data group. Topics that were deleted meanwhile are
+     * Ends a handover step by assigning its partitions to the new data group. Topics that were deleted meanwhile are
      * ignored.
      */
-    static Decision end(MetadataImage image, Regrouping regrouping) {
+    static Decision end(MetadataImage image, HandoverStep step) {
         var all = image.control().placement();
-        if (!regrouping.equals(all.regrouping())) {
+        if (!step.equals(all.handoverStep())) {
             return Decision.accept();
         }
         return accept(
                 image,
-                all.regrouping(null),
-                regrouping.topics(image).stream()
-                        .<MetadataEvent>map(topic -> new TopicRegrouped(
-                                topic.id(), regrouping.regrouped(topic).groups()))
+                all.handoverStep(null),
+                step.topics(image).stream()
+                        .<MetadataEvent>map(topic -> new PartitionsHandedOver(
+                                topic.id(), step.handedOver(topic).groups()))
                         .toList());
     }
 

@@ -1,14 +1,12 @@
 package io.takhin.daemon.core.metadata;
 
-import static io.takhin.daemon.core.Rejection.Reason.CHANGE_UNDER_WAY;
+import static io.takhin.daemon.core.Rejection.Reason.CHANGE_IN_PROGRESS;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_ASSIGNMENT;
 import static io.takhin.daemon.core.Rejection.Reason.INVALID_REPLICATION_FACTOR;
-import static io.takhin.daemon.core.Rejection.Reason.NOT_READY;
 import static io.takhin.daemon.core.Rejection.Reason.UNKNOWN_PARTITION;
 
 import io.takhin.common.config.Limit;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.core.metadata.MetadataCommand.ReassignGroup;
 import io.takhin.daemon.core.metadata.MetadataCommand.StartRequestedMove;
 import io.takhin.daemon.core.metadata.MetadataEvent.ReplicationFactorChanged;
 import java.util.ArrayList;
@@ -117,7 +115,7 @@ final class ReassignmentMachine {
                 && !partitions.isEmpty()
                 && partitions.stream().map(targets::get).allMatch(target -> target != null && target.isMetBy(wanted));
         if (!current) {
-            return Decision.reject(CHANGE_UNDER_WAY, "data group " + wanted.group() + " has changed; try again");
+            return Decision.reject(CHANGE_IN_PROGRESS, "data group " + wanted.group() + " has changed; try again");
         }
         partitions.forEach(targets::remove);
         var next = known.get().movedTo(wanted.nodes()).with(wanted.replicas(), wanted.reassignment());
@@ -131,23 +129,5 @@ final class ReassignmentMachine {
                 .filter(move -> !move.topic().equals(id))
                 .toList();
         return PlacementMachine.accept(image, all.requesting(rest), List.of(new MetadataEvent.TopicDeleted(id)));
-    }
-
-    /** Moves a whole data group to the nodes that a client has chosen. Only nodes at feature level 5 propose this. */
-    static Decision reassign(MetadataImage image, ReassignGroup command) {
-        var all = image.control().placement();
-        var nodes = command.reassignment().nodes();
-        var known = all.group(command.group()).filter(group -> !group.isGivenUp());
-        if (known.isEmpty() || all.isSplitting(command.group())) {
-            return Decision.reject(NOT_READY, "the partitions of its data group are being divided; try again");
-        }
-        int replicas = known.get().replicas();
-        if (Set.copyOf(nodes).size() != replicas || nodes.size() != replicas) {
-            return Decision.reject(INVALID_REPLICATION_FACTOR, "it needs " + replicas + " different nodes");
-        }
-        return problem(all, ReplicaTarget.on(nodes))
-                .map(problem -> Decision.reject(INVALID_ASSIGNMENT, problem))
-                .orElseGet(() -> PlacementMachine.accept(
-                        image, all.with(known.get().movedTo(nodes).with(replicas, command.reassignment())), List.of()));
     }
 }

@@ -38,7 +38,7 @@ record Merges(PlacementView view) {
     /** A data group to retire. The last one is kept. */
     Optional<DataGroupPlacement> idle() {
         return view.placed.stream()
-                .filter(_ -> view.isElastic() && view.placed.size() > 1)
+                .filter(_ -> view.placed.size() > 1)
                 .filter(group -> view.partitions(group) == 0 && !view.placement.isSplitting(group.group()))
                 .filter(group -> group.replicas() != PlacementMachine.REPLICAS
                         || group.reassignment() != null
@@ -49,8 +49,7 @@ record Merges(PlacementView view) {
 
     /** How many data groups with a replication factor are never too many. {@code raft.dataGroups} may ask for more. */
     private int kept(int replicas) {
-        var first = view.placement.firstGroups();
-        return Math.max(view.nodes.size(), first != null && replicas == PlacementMachine.REPLICAS ? first : 0);
+        return Math.max(view.nodes.size(), replicas == PlacementMachine.REPLICAS ? view.placement.firstGroups() : 0);
     }
 
     /** Whether a data group has no leader and has lost nodes. Replacing an empty one is simpler than recovering it. */
@@ -66,7 +65,7 @@ record Merges(PlacementView view) {
      */
     Optional<Pair> next(Set<Integer> busy) {
         var groups = view.placed.stream()
-                .filter(group -> view.isElastic() && view.partitions(group) > 0 && !busy.contains(group.group()))
+                .filter(group -> view.partitions(group) > 0 && !busy.contains(group.group()))
                 .filter(view::isReachable)
                 .filter(group -> view.state(group).hasLeader())
                 .collect(Collectors.groupingBy(Merges::target, LinkedHashMap::new, Collectors.toList()));

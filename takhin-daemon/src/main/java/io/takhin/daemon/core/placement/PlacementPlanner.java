@@ -4,10 +4,10 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.DataGroupChoice;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.PlacementMachine;
-import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.placement.DataGroupLoad.Load;
 import io.takhin.daemon.core.placement.Placer.Scope;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * two moves can be open.
  *
  * <p>A <em>handover</em> gives partitions of one data group, the source, to another on the same nodes, the target. The
- * target's placement names the source as its {@code parent}. A handover proceeds in steps, each a {@link Regrouping},
+ * target's placement names the source as its {@code parent}. A handover proceeds in steps, each a {@link HandoverStep},
  * and copies no records. It has one of three purposes. A split gives some of the source's partitions to a new target. A
  * merge gives all of them to an existing target, or to a new one if the terms require that. A {@link #replacement}
  * gives a new target all partitions of a source that has permanently lost its majority.
@@ -213,15 +213,15 @@ public final class PlacementPlanner {
 
     private Optional<MetadataCommand> nextHandoverStep() {
         return view.placed.stream()
-                .filter(_ -> view.placement.regrouping() == null)
+                .filter(_ -> view.placement.handoverStep() == null)
                 .flatMap(group -> nextHandoverStep(group).stream())
                 .findFirst();
     }
 
     /**
-     * Returns the next step of a handover: a regrouping of more partitions, or the command that marks it as complete.
-     * It also ends early if the source's term has caught up with the target's, because leader epochs would decrease.
-     * Empty if the data group is not the target of a handover, or a leader is missing.
+     * Returns the next step of a handover: one with more partitions, or the command that marks it as complete. It also
+     * ends early if the source's term has caught up with the target's, because leader epochs would decrease. Empty if
+     * the data group is not the target of a handover, or a leader is missing.
      */
     private Optional<MetadataCommand> nextHandoverStep(DataGroupPlacement target) {
         if (target.parent() == null || !view.state(target).hasLeader()) {
@@ -232,14 +232,14 @@ public final class PlacementPlanner {
             return Optional.empty();
         }
         var next = target.handover() == null
-                ? Regrouping.next(view.image, source.group(), target.group(), source.isGivenUp())
-                : Regrouping.next(view.image, source.group(), target.group(), target.handover());
+                ? HandoverStep.next(view.image, source.group(), target.group(), source.isGivenUp())
+                : HandoverStep.next(view.image, source.group(), target.group(), target.handover());
         boolean epochsIncrease = source.isGivenUp()
                 || view.state(target).term() > view.state(source).term();
         return Optional.of(
                 next.partitions().isEmpty() || !epochsIncrease
                         ? new MetadataCommand.PlaceGroups(List.of(target.complete()))
-                        : new MetadataCommand.StartRegrouping(next));
+                        : new MetadataCommand.StartHandoverStep(next));
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.takhin.daemon.core.placement;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.ClusterPlacement;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
@@ -72,11 +71,6 @@ final class PlacementView {
         return balances;
     }
 
-    /** Whether the feature level allows merging and retiring data groups, and splitting off chosen partitions. */
-    boolean isElastic() {
-        return image.featureLevel() >= FeatureLevel.ELASTIC_GROUPS;
-    }
-
     /** Whether all nodes of a data group's placement are reachable. */
     boolean isReachable(DataGroupPlacement group) {
         return group.nodes().stream().allMatch(this::isReachable);
@@ -109,9 +103,9 @@ final class PlacementView {
         return placer().choose(nodes.size()).size();
     }
 
-    /** How many data groups can be added to these. Below {@link FeatureLevel#ELASTIC_GROUPS} given-up ones count. */
+    /** How many data groups can be added to these. */
     int room(List<DataGroupPlacement> groups) {
-        return PlacementMachine.GROUPS_MAX - (isElastic() ? groups.size() : nextNumber(groups));
+        return PlacementMachine.GROUPS_MAX - groups.size();
     }
 
     /** The number of the data group that is added after these, which are those in use and planned ones. */
@@ -165,7 +159,7 @@ final class PlacementView {
      */
     DataGroupPlacement child(DataGroupPlacement parent, @Nullable List<PartitionId> partitions) {
         return added(image.dataGroups(), parent.nodes(), parent.replicas(), parent.group())
-                .with(parent.replicas(), isElastic() ? parent.reassignment() : null)
+                .with(parent.replicas(), parent.reassignment())
                 .taking(parent.group(), partitions);
     }
 }

@@ -125,7 +125,7 @@ record Splits(PlacementView view) {
     }
 
     private Optional<Split> skewed() {
-        if (!view.isElastic() || view.room(view.placed) < 1) {
+        if (view.room(view.placed) < 1) {
             return Optional.empty();
         }
         return view.placed.stream()

@@ -3,7 +3,6 @@ package io.takhin.daemon.core.replica;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.core.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +12,9 @@ import java.util.List;
  *
  * <pre>
  * u8 kind | i64 proposed at, ms since the epoch | i32 items | items:
- *   u128 topic id | i32 partition | u8 origin, kind 3 only | i32 length | batches of Kafka's format 2, checked, offsets relative
+ *   u128 topic id | i32 partition | u8 origin | i32 length | batches of Kafka's format 2, checked, offsets relative
  *
- * kind 1    all items are appends of clients
- * kind 3    each item names its origin: 0 a client, 1 a coordinator, 2 a mirror (see MirroredBatches)
+ * origin: 0 a client, 1 a coordinator, 2 a mirror (see MirroredBatches)
  * </pre>
  *
  * @param nowMs when the leader proposed it, in ms since the epoch
@@ -24,19 +22,12 @@ import java.util.List;
  */
 public record AppendEntry(long nowMs, List<Item> items) {
 
-    /** First byte of an entry that has only appends of clients. */
-    public static final byte CLIENTS = 1;
-
-    /** First byte of an entry whose items name their origin. */
-    public static final byte ALL_ORIGINS = 3;
+    /** First byte of such an entry. */
+    public static final byte KIND = 1;
 
     /** Whether an entry of a data group appends records. */
     public static boolean is(ByteBuffer entry) {
-        if (!entry.hasRemaining()) {
-            return false;
-        }
-        byte kind = entry.get(entry.position());
-        return kind == CLIENTS || kind == ALL_ORIGINS;
+        return entry.hasRemaining() && entry.get(entry.position()) == KIND;
     }
 
     private static final int HEADER_BYTES = 1 + 8 + 4;
@@ -52,49 +43,43 @@ public record AppendEntry(long nowMs, List<Item> items) {
      */
     public record Item(PartitionId partition, AppendOrigin origin, ByteBuffer batches) {}
 
-    /** The entry in the log format of a feature level; the batches are copied. */
-    public ByteBuffer toBytes(int featureLevel) {
+    /** The entry in the log format; the batches are copied. */
+    public ByteBuffer toBytes() {
         int size = HEADER_BYTES;
         for (var item : items) {
             size += ITEM_BYTES + item.batches.remaining();
         }
-        // Replicas of the previous release skip the other kind until the data group has learnt its level.
-        boolean clientsOnly = items.stream()
-                .allMatch(item -> item.origin == AppendOrigin.CLIENT
-                        || (item.origin == AppendOrigin.COORDINATOR && featureLevel == FeatureLevel.UNSET));
         var bytes = ByteBuffer.allocate(size);
-        bytes.put(clientsOnly ? CLIENTS : ALL_ORIGINS).putLong(nowMs).putInt(items.size());
+        bytes.put(KIND).putLong(nowMs).putInt(items.size());
         for (var item : items) {
             var topic = item.partition.topicId();
             bytes.putLong(topic.mostSignificantBits())
                     .putLong(topic.leastSignificantBits())
-                    .putInt(item.partition.partition());
-            if (!clientsOnly) {
-                bytes.put(code(item.origin));
-            }
-            bytes.putInt(item.batches.remaining()).put(item.batches.duplicate());
+                    .putInt(item.partition.partition())
+                    .put(code(item.origin))
+                    .putInt(item.batches.remaining())
+                    .put(item.batches.duplicate());
         }
         return bytes.flip();
     }
 
     /**
-     * Reads an entry whose first byte was {@code kind}. The batches are copied, because the Raft log's cache must not
-     * change, except in a buffer that is not read-only: there large ones, and all if it is outside the heap, are
-     * slices.
+     * Reads an entry after its first byte. The batches are copied, because the Raft log's cache must not change, except
+     * in a buffer that is not read-only: there large ones, and all if it is outside the heap, are slices.
      *
      * @throws RuntimeException if {@link #toBytes} did not write it
      */
-    public static AppendEntry read(byte kind, ByteBuffer bytes) {
+    public static AppendEntry read(ByteBuffer bytes) {
         long nowMs = bytes.getLong();
         int count = bytes.getInt();
-        if (count < 0 || count > bytes.remaining() / (ITEM_BYTES - 1)) {
+        if (count < 0 || count > bytes.remaining() / ITEM_BYTES) {
             throw new IllegalArgumentException(count + " items in " + bytes.remaining() + " bytes");
         }
         var items = new ArrayList<Item>(count);
         for (int i = 0; i < count; i++) {
             var topic = new TopicId(bytes.getLong(), bytes.getLong());
             var partition = new PartitionId(topic, bytes.getInt());
-            var origin = kind == CLIENTS ? AppendOrigin.CLIENT : origin(bytes.get());
+            var origin = origin(bytes.get());
             int length = bytes.getInt();
             if (length < 0 || length > bytes.remaining()) {
                 throw new IllegalArgumentException(
@@ -119,8 +104,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
      * @throws RuntimeException if it is malformed
      */
     public static Item forwarded(ByteBuffer entry) {
-        var bytes = entry.duplicate();
-        var items = read(bytes.get(), bytes).items();
+        var items = read(entry.duplicate().position(entry.position() + 1)).items();
         if (items.size() != 1) {
             throw new IllegalArgumentException(items.size() + " items in a forwarded append, expected 1");
         }
@@ -148,7 +132,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
     public static List<ByteBuffer> withoutCopy(long nowMs, Item item) {
         var topic = item.partition.topicId();
         var head = ByteBuffer.allocate(HEADER_BYTES + ITEM_BYTES)
-                .put(ALL_ORIGINS)
+                .put(KIND)
                 .putLong(nowMs)
                 .putInt(1)
                 .putLong(topic.mostSignificantBits())

@@ -70,8 +70,7 @@ public sealed interface DataCommand {
     record ForgetProducers(long silentSinceBeforeMs) implements DataCommand {}
 
     /**
-     * Frees memory of producers that have not expired yet. Times are in ms since the epoch. Needs
-     * {@link io.takhin.daemon.core.FeatureLevel#PRODUCER_EVICTION}.
+     * Frees memory of producers that have not expired yet. Times are in ms since the epoch.
      *
      * @param shortenBeforeMs producers that have been idle since before this time keep the offsets of their newest
      *     batch only

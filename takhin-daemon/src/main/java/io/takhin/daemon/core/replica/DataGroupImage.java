@@ -18,9 +18,6 @@ import org.pcollections.PMap;
  */
 public final class DataGroupImage {
 
-    /** The memory for a producer while snapshots have it as JSON, and other nodes may have it as objects. */
-    private static final long UNPACKED_PRODUCER_BYTES = 1 << 10;
-
     private final int group;
     private final int featureLevel;
     private final PMap<TopicId, Placed> topics;
@@ -67,10 +64,7 @@ public final class DataGroupImage {
 
     /** A copy at another feature level. */
     public DataGroupImage at(int newFeatureLevel) {
-        long bytes = partitions.values().stream()
-                .mapToLong(states -> bytesOf(states, newFeatureLevel))
-                .sum();
-        return new DataGroupImage(group, newFeatureLevel, topics, partitions, bytes);
+        return new DataGroupImage(group, newFeatureLevel, topics, partitions, producerBytes);
     }
 
     /** The topics with partitions in this group. */
@@ -124,19 +118,13 @@ public final class DataGroupImage {
 
     /** The memory for the producers of a partition, in bytes. */
     public long producerBytes(PartitionId partition) {
-        return bytesOf(producers(partition), featureLevel);
+        return producers(partition).byId().packedBytes();
     }
 
-    private static long bytesOf(PartitionStates states, int level) {
+    private static long bytesOf(PartitionStates states) {
         return states.values().stream()
-                .mapToLong(state -> bytesOf(state.producers(), level))
+                .mapToLong(state -> state.producers().byId().packedBytes())
                 .sum();
-    }
-
-    private static long bytesOf(Producers producers, int level) {
-        return level >= FeatureLevel.PRODUCER_EVICTION
-                ? producers.byId().packedBytes()
-                : producers.byId().size() * UNPACKED_PRODUCER_BYTES;
     }
 
     /** A partition's producers. */
@@ -188,16 +176,16 @@ public final class DataGroupImage {
     /** A copy with another state of a partition. */
     public DataGroupImage with(PartitionId partition, PartitionState state) {
         var states = states(partition.topicId());
-        long before = bytesOf(states.get(partition.partition()).producers(), featureLevel);
+        long before = states.get(partition.partition()).producers().byId().packedBytes();
         return with(
                 partition.topicId(),
                 states.with(partition.partition(), state),
-                bytesOf(state.producers(), featureLevel) - before);
+                state.producers().byId().packedBytes() - before);
     }
 
     /** A copy with other states of all partitions of a topic. */
     DataGroupImage with(TopicId topic, PartitionStates states) {
-        return with(topic, states, bytesOf(states, featureLevel) - bytesOf(states(topic), featureLevel));
+        return with(topic, states, bytesOf(states) - bytesOf(states(topic)));
     }
 
     private DataGroupImage with(TopicId topic, PartitionStates states, long addedProducerBytes) {

@@ -75,8 +75,7 @@ public final class DataMachine {
     private static Applied decide(DataGroupImage image, long term, long index, ByteBuffer entry) {
         byte kind = entry.get();
         return switch (kind) {
-            case AppendEntry.CLIENTS, AppendEntry.ALL_ORIGINS ->
-                append(image, Math.toIntExact(term), AppendEntry.read(kind, entry));
+            case AppendEntry.KIND -> append(image, Math.toIntExact(term), AppendEntry.read(entry));
             case COMMAND -> {
                 var json = new byte[entry.remaining()];
                 entry.get(json);
@@ -117,8 +116,7 @@ public final class DataMachine {
                 continue;
             }
             var plan = refusal == null
-                    ? before.producers()
-                            .plan(headers, item.origin(), before.endOffset(), entry.nowMs(), image.featureLevel())
+                    ? before.producers().plan(headers, item.origin(), before.endOffset(), entry.nowMs())
                     : new Plan.Refused(refusal);
             outcomes.add(
                     switch (plan) {
@@ -196,12 +194,7 @@ public final class DataMachine {
             case DataCommand.Release(var partitions) -> release(image, index, partitions);
             case DataCommand.Adopt adopt -> adopt(image, index, adopt);
             case DataCommand.ForgetProducers(var before) -> changeProducers(image, index, all -> all.without(before));
-            case DataCommand.EvictProducers evict -> {
-                if (image.featureLevel() < FeatureLevel.PRODUCER_EVICTION) {
-                    throw new IllegalArgumentException("the cluster's feature level does not have this command");
-                }
-                yield changeProducers(image, index, all -> all.after(evict));
-            }
+            case DataCommand.EvictProducers evict -> changeProducers(image, index, all -> all.after(evict));
         };
     }
 

@@ -1,12 +1,10 @@
 package io.takhin.daemon.core.replica;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +19,11 @@ import org.jspecify.annotations.Nullable;
  * The body of a data group's snapshot. The records are in the partition logs.
  *
  * @param group the number of the data group
- * @param featureLevel the feature level that it needs, null for the first one
- * @param packed from {@link FeatureLevel#PACKED_PARTITIONS} on, most partitions as the pages of
- *     {@link PartitionStates}, by the id of their topic. {@link Topic#partitions} then has the others, except for empty
- *     ones. Null before
+ * @param featureLevel the feature level that it needs
+ * @param packed most partitions as the pages of {@link PartitionStates}, by the id of their topic.
+ *     {@link Topic#partitions} then has the others, except for empty ones
  */
-public record DataSnapshot(
-        int group,
-        List<Topic> topics,
-        @Nullable Integer featureLevel,
-        @Nullable Map<String, List<byte[]>> packed) {
+public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<String, List<byte[]>> packed) {
 
     /** Copies the list. */
     public DataSnapshot {
@@ -50,10 +43,9 @@ public record DataSnapshot(
      * A partition.
      *
      * @param endOffset the offset after the last record
-     * @param producers its producers by id, as text; empty from {@link FeatureLevel#PRODUCER_EVICTION} on
      * @param incomplete true if this node's log lacks records before the end offset, null otherwise
      * @param released true if it moves to another data group, null otherwise
-     * @param producerPages from that level on, its producers as the pages of a {@link ProducerTable}; null without any
+     * @param producerPages its producers as the pages of a {@link ProducerTable}; null without any
      * @param evicted what is known of evicted producers, null if there are none
      * @param mirror the progress of its mirror, null without one
      */
@@ -61,7 +53,7 @@ public record DataSnapshot(
             int partition,
             long startOffset,
             long endOffset,
-            Map<String, ProducerState> producers,
+
             @Nullable Boolean incomplete,
             @Nullable Boolean released,
             @Nullable List<byte[]> producerPages,
@@ -70,9 +62,7 @@ public record DataSnapshot(
 
         /** The state according to the data group's log. */
         PartitionState state() {
-            var byId = new HashMap<Long, ProducerState>();
-            producers.forEach((id, state) -> byId.put(Long.parseLong(id), state));
-            var table = producerPages == null ? ProducerTable.of(byId) : ProducerTable.ofPages(producerPages);
+            var table = producerPages == null ? ProducerTable.EMPTY : ProducerTable.ofPages(producerPages);
             return new PartitionState(
                     startOffset, endOffset, new Producers(table, evicted), Boolean.TRUE.equals(released), mirror);
         }
@@ -81,31 +71,25 @@ public record DataSnapshot(
     /** The snapshot of an image; {@code incomplete} are the partitions whose logs on this node lack records. */
     public static DataSnapshot of(DataGroupImage image, Set<PartitionId> incomplete) {
         var topics = new ArrayList<Topic>();
-        var packed =
-                image.featureLevel() >= FeatureLevel.PACKED_PARTITIONS ? new TreeMap<String, List<byte[]>>() : null;
+        var packed = new TreeMap<String, List<byte[]>>();
         var incompleteOf = incomplete.stream().collect(Collectors.groupingBy(PartitionId::topicId));
         for (var placed : image.topics()) {
             var topic = placed.topic();
-            Stream<PartitionId> listed;
-            if (packed == null) {
-                listed = image.partitionsOf(topic);
-            } else {
-                var states = image.states(topic.id()).packed();
-                if (!states.pages().isEmpty()) {
-                    packed.put(topic.id().toString(), states.pages());
-                }
-                listed = Stream.concat(
-                                states.others().stream().map(topic::partition),
-                                incompleteOf.getOrDefault(topic.id(), List.of()).stream()
-                                        .filter(image::has))
-                        .distinct()
-                        .sorted(Comparator.comparingInt(PartitionId::partition));
+            var states = image.states(topic.id()).packed();
+            if (!states.pages().isEmpty()) {
+                packed.put(topic.id().toString(), states.pages());
             }
-            var partitions = listed.map(id -> partition(image, id, incomplete.contains(id)))
+            var partitions = Stream.concat(
+                            states.others().stream().map(topic::partition),
+                            incompleteOf.getOrDefault(topic.id(), List.of()).stream()
+                                    .filter(image::has))
+                    .distinct()
+                    .sorted(Comparator.comparingInt(PartitionId::partition))
+                    .map(id -> partition(image, id, incomplete.contains(id)))
                     .toList();
             topics.add(new Topic(topic, placed.metadataIndex(), partitions));
         }
-        return new DataSnapshot(image.group(), topics, LevelMark.of(image.featureLevel()), packed);
+        return new DataSnapshot(image.group(), topics, image.featureLevel(), packed);
     }
 
     /** Some partitions of an image, by topic. */
@@ -130,29 +114,23 @@ public record DataSnapshot(
     private static Partition partition(DataGroupImage image, PartitionId id, boolean incomplete) {
         var state = image.partition(id);
         var table = state.producers().byId();
-        boolean packed = image.featureLevel() >= FeatureLevel.PRODUCER_EVICTION && !table.isEmpty();
-        var byId = new TreeMap<String, ProducerState>();
-        if (!packed) {
-            table.forEach((producer, known) -> byId.put(Long.toString(producer), known));
-        }
         return new Partition(
                 id.partition(),
                 state.startOffset(),
                 state.endOffset(),
-                byId,
                 incomplete ? true : null,
                 state.released() ? true : null,
-                packed ? table.toPages() : null,
+                table.isEmpty() ? null : table.toPages(),
                 state.producers().evicted(),
                 state.mirror());
     }
 
     /** The image in this snapshot. */
     public DataGroupImage image() {
-        var image = DataGroupImage.empty(group).at(LevelMark.of(featureLevel));
+        var image = DataGroupImage.empty(group).at(featureLevel);
         for (var topic : topics) {
             image = image.with(topic.topic, topic.metadataIndex);
-            var pages = packed == null ? null : packed.get(topic.topic.id().toString());
+            var pages = packed.get(topic.topic.id().toString());
             if (pages != null) {
                 image = image.with(topic.topic.id(), PartitionStates.ofPages(pages));
             }

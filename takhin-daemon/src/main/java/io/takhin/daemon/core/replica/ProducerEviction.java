@@ -1,6 +1,5 @@
 package io.takhin.daemon.core.replica;
 
-import io.takhin.daemon.core.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +29,6 @@ public final class ProducerEviction {
      */
     public static Optional<DataCommand.EvictProducers> plan(Collection<DataGroupImage> groups, long bytes) {
         var tables = groups.stream()
-                .filter(image -> image.featureLevel() >= FeatureLevel.PRODUCER_EVICTION)
                 .flatMap(image ->
                         image.partitions().map(id -> image.producers(id).byId()))
                 .toList();

@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param earlier number of consecutive sequence numbers before those of {@code batches} that this epoch has written as
  *     well; at most {@link Sequences#BEFORE_MAX}
  * @param lastSeenMs time when the newest batch was proposed, in ms since the epoch, by the leader's clock
- * @param transaction the state of its transaction in this partition; null if it is not transactional, and below
- *     {@link io.takhin.daemon.core.FeatureLevel#PRODUCER_EVICTION}
- * @param timestampMs the highest base timestamp of its batches, in ms since the epoch; null if it is transactional, and
- *     below that level
+ * @param transaction the state of its transaction in this partition; null if it is not transactional
+ * @param timestampMs the highest base timestamp of its batches, in ms since the epoch; null if it is transactional
  */
 public record ProducerState(
         int epoch,

@@ -1,6 +1,5 @@
 package io.takhin.daemon.core.replica;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
     }
 
     /** Decides about the batches of one request, which would start at {@code baseOffset}. */
-    public Plan plan(List<BatchHeader> batches, AppendOrigin origin, long baseOffset, long nowMs, int featureLevel) {
+    public Plan plan(List<BatchHeader> batches, AppendOrigin origin, long baseOffset, long nowMs) {
         var after = byId;
         long offset = baseOffset;
         long duplicateBase = -1;
@@ -51,9 +50,7 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
                 }
                 switch (ProducerState.decide(known, batch, origin, offset, nowMs)) {
                     case ProducerState.Verdict.Next(var state) ->
-                        after = after.plus(
-                                batch.producerId(),
-                                featureLevel >= FeatureLevel.PRODUCER_EVICTION ? state.noting(batch, known) : state);
+                        after = after.plus(batch.producerId(), state.noting(batch, known));
                     case ProducerState.Verdict.Refused(var rejection) -> {
                         return new Plan.Refused(rejection);
                     }
@@ -94,21 +91,12 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
      * A copy with a batch that is already in the log, whatever the previous state: older records may have been deleted.
      */
     public Producers with(BatchHeader batch, long baseOffset, long nowMs) {
-        return with(batch, baseOffset, nowMs, FeatureLevel.NEWEST);
-    }
-
-    /** The same for a data group at a feature level. */
-    public Producers with(BatchHeader batch, long baseOffset, long nowMs, int featureLevel) {
         if (!batch.idempotent()) {
             return this;
         }
         var known = byId.get(batch.producerId());
         var state = ProducerState.after(known, batch, baseOffset, nowMs);
-        return new Producers(
-                byId.plus(
-                        batch.producerId(),
-                        featureLevel >= FeatureLevel.PRODUCER_EVICTION ? state.noting(batch, known) : state),
-                evicted);
+        return new Producers(byId.plus(batch.producerId(), state.noting(batch, known)), evicted);
     }
 
     /** A copy without producers that have been idle since before a time, in ms since the epoch. */

@@ -22,13 +22,13 @@ public final class TopicUpdates {
         if (group.featureLevel() < metadata.featureLevel()) {
             commands.add(new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), release));
         }
-        var regrouping = metadata.control().placement().regrouping();
+        var step = metadata.control().placement().handoverStep();
         for (var topic : metadata.topics()) {
             // A group that has released all partitions of a topic forgets them, too.
             boolean concerned =
                     group.topic(topic.id()).isPresent() || topic.groups().contains(group.group());
             // The next group must not lose the partitions that it has adopted.
-            if (concerned && (regrouping == null || !regrouping.has(topic)) && group.accepts(topic, metadataIndex)) {
+            if (concerned && (step == null || !step.has(topic)) && group.accepts(topic, metadataIndex)) {
                 commands.add(new DataCommand.PlaceTopic(topic, metadataIndex));
             }
         }

@@ -35,7 +35,7 @@ final class QuotaMachine {
         var quota = new ClientQuota(alter.user(), alter.clientId(), alter.address(), new TreeMap<>());
         var others = new ArrayList<ClientQuota>();
         var limits = new TreeMap<String, Double>();
-        for (var known : state.clientQuotas()) {
+        for (var known : state.quotas()) {
             if (known.isForSame(quota)) {
                 limits.putAll(known.limits());
             } else {

@@ -1,6 +1,5 @@
 package io.takhin.daemon.core.security;
 
-import io.takhin.common.json.JsonName;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import java.util.List;
@@ -64,8 +63,7 @@ public sealed interface SecurityChange {
     record RevokeToken(String id) implements SecurityChange {}
 
     /** Installs the cluster's certificate authority. This can't be undone. */
-    @JsonName("installAuthority")
-    record InstallCa(@JsonName("authority") CertificateAuthority ca) implements SecurityChange, JsonName.Enabled {}
+    record InstallCa(CertificateAuthority ca) implements SecurityChange {}
 
     /** Makes nodes accept only TLS connections from each other. This can't be undone. */
     record RequireNodeTls() implements SecurityChange {}

@@ -6,7 +6,6 @@ import static io.takhin.daemon.core.Rejection.Reason.UNKNOWN_USER;
 
 import io.takhin.common.config.Limit;
 import io.takhin.common.security.Acl;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.security.SecurityChange.AddJoinToken;
 import io.takhin.daemon.core.security.SecurityChange.AddToken;
@@ -39,9 +38,6 @@ public final class SecurityMachine {
     @Limit(of = "ACLs", value = "refused")
     public static final int ACLS_MAX = 50_000;
 
-    /** The limit below {@link FeatureLevel#WIDER_LIMITS}. */
-    private static final int FORMER_ACLS_MAX = 10_000;
-
     /** Maximum number of valid tokens. */
     @Limit(of = "Tokens of the admin RPC", value = "a new one revokes one of the user who has the most")
     public static final int TOKENS_MAX = 10_000;
@@ -69,13 +65,11 @@ public final class SecurityMachine {
      *
      * @param secret used if the state has no secret yet
      */
-    public static Outcome<SecurityState> decide(
-            SecurityState state, SecurityChange change, String secret, int featureLevel) {
+    public static Outcome<SecurityState> decide(SecurityState state, SecurityChange change, String secret) {
         var next = switch (change) {
-            case AlterUser alter -> alter(state, alter, featureLevel);
+            case AlterUser alter -> alter(state, alter);
             case DeleteUser(var user) -> delete(state, user);
-            case AlterAcls alter ->
-                alter(state, alter, featureLevel >= FeatureLevel.WIDER_LIMITS ? ACLS_MAX : FORMER_ACLS_MAX);
+            case AlterAcls alter -> alter(state, alter);
             case AddToken(var id, var token) -> add(state, id, token);
             case RevokeToken(var id) -> revoke(state, id);
             case InstallCa(var ca) -> install(state, ca);
@@ -88,9 +82,8 @@ public final class SecurityMachine {
         return next.map(changed -> changed.secret().isEmpty() ? changed.withSecret(secret) : changed);
     }
 
-    private static Outcome<SecurityState> alter(SecurityState state, AlterUser alter, int featureLevel) {
-        var problem = problem(alter)
-                .or(() -> featureLevel >= FeatureLevel.IDENTITY_PROVIDER ? ambiguity(alter.user()) : Optional.empty());
+    private static Outcome<SecurityState> alter(SecurityState state, AlterUser alter) {
+        var problem = problem(alter).or(() -> ambiguity(alter.user()));
         if (problem.isPresent()) {
             return Outcome.reject(INVALID_REQUEST, problem.get());
         }
@@ -245,7 +238,7 @@ public final class SecurityMachine {
         return state.withSuperusers(all);
     }
 
-    private static Outcome<SecurityState> alter(SecurityState state, AlterAcls alter, int aclsMax) {
+    private static Outcome<SecurityState> alter(SecurityState state, AlterAcls alter) {
         for (var acl : alter.add()) {
             var problem = problem(acl);
             if (problem.isPresent()) {
@@ -255,9 +248,9 @@ public final class SecurityMachine {
         var all = new TreeSet<>(state.acls());
         all.removeAll(new ArrayList<>(alter.remove()));
         all.addAll(alter.add());
-        return all.size() <= aclsMax
+        return all.size() <= ACLS_MAX
                 ? Outcome.done(state.withAcls(all))
-                : Outcome.reject(INVALID_REQUEST, "a cluster has at most " + aclsMax + " ACLs");
+                : Outcome.reject(INVALID_REQUEST, "a cluster has at most " + ACLS_MAX + " ACLs");
     }
 
     private static Optional<String> problem(Acl acl) {

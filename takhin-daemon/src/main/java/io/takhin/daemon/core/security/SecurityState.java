@@ -1,6 +1,5 @@
 package io.takhin.daemon.core.security;
 
-import io.takhin.common.json.JsonName;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import java.util.Collection;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param ca the cluster's certificate authority, null without one
  * @param nodeTls whether nodes accept only TLS connections from each other
  * @param joinTokens tokens for new nodes, by id
- * @param quotas the quotas of clients, sorted; null without any, as below the feature level that introduced them
+ * @param quotas the quotas of clients, sorted
  */
 public record SecurityState(
         Authorization authorization,
@@ -32,11 +31,10 @@ public record SecurityState(
         List<String> superusers,
         List<Acl> acls,
         SortedMap<String, AccessToken> tokens,
-        @JsonName("authority") @Nullable CertificateAuthority ca,
+        @Nullable CertificateAuthority ca,
         boolean nodeTls,
         SortedMap<String, JoinToken> joinTokens,
-        @Nullable List<ClientQuota> quotas)
-        implements JsonName.Enabled {
+        List<ClientQuota> quotas) {
 
     /** No users, and no permission checks. */
     public static final SecurityState NONE = new SecurityState(
@@ -49,7 +47,7 @@ public record SecurityState(
             null,
             false,
             new TreeMap<>(),
-            null);
+            List.of());
 
     /** Copies the collections. */
     public SecurityState {
@@ -60,12 +58,7 @@ public record SecurityState(
         acls = sorted(acls);
         tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
         joinTokens = Collections.unmodifiableSortedMap(new TreeMap<>(joinTokens));
-        quotas = quotas == null || quotas.isEmpty() ? null : sorted(quotas);
-    }
-
-    /** The quotas of clients, sorted. */
-    public List<ClientQuota> clientQuotas() {
-        return quotas == null ? List.of() : quotas;
+        quotas = sorted(quotas);
     }
 
     private static <T extends Comparable<T>> List<T> sorted(Collection<T> values) {

@@ -41,7 +41,7 @@ record QuotaHandlers(Metadata backend) {
     /** DescribeClientQuotas: lists quotas (KIP-546). */
     public CompletableFuture<Reply> describe(RequestContext context, DescribeClientQuotasRequest request) {
         var quotas = new HashMap<ClientQuotaEntity, ClientQuotaImage>();
-        for (var quota : backend.metadata().security().clientQuotas()) {
+        for (var quota : backend.metadata().security().quotas()) {
             quotas.put(entity(quota, request.data()), new ClientQuotaImage(quota.limits()));
         }
         return Reply.now(new DescribeClientQuotasResponse(new ClientQuotasImage(quotas).describe(request.data())));

@@ -40,9 +40,6 @@ final class ConsumerGroupAdminRequests {
      */
     private static final short BY_NAME = 9;
 
-    /** The newest version of DeleteGroups that nodes at the oldest feature level serve. */
-    private static final short DELETE_VERSION = 2;
-
     private ConsumerGroupAdminRequests() {}
 
     static AbstractRequest list() {
@@ -116,7 +113,6 @@ final class ConsumerGroupAdminRequests {
     }
 
     static AbstractRequest delete(String group) {
-        return new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData().setGroupsNames(List.of(group)))
-                .build(DELETE_VERSION);
+        return new DeleteGroupsRequest.Builder(new DeleteGroupsRequestData().setGroupsNames(List.of(group))).build();
     }
 }

@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * metadata. Each node applies a change shortly after it is committed.
  */
 final class ConsumerGroupConfigs implements ResourceConfigs {
-
-    /** The only configs that nodes know before {@link FeatureLevel#SHARE_GROUPS}. */
-    private static final String CONSUMER_PREFIX = "consumer.";
 
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
@@ -110,14 +106,6 @@ final class ConsumerGroupConfigs implements ResourceConfigs {
         var next = new HashMap<>(backend.metadata().control().configsOf(ClusterControl.group(group)));
         next.putAll(change.set());
         change.remove().forEach(next::remove);
-        var foreign = next.keySet().stream()
-                .filter(name -> !name.startsWith(CONSUMER_PREFIX))
-                .findFirst();
-        if (foreign.isPresent() && backend.metadata().featureLevel() < FeatureLevel.SHARE_GROUPS) {
-            return Optional.of(new ApiError(
-                    Errors.INVALID_CONFIG,
-                    "config " + foreign.get() + " needs a newer feature level: run takhin cluster upgrade"));
-        }
         // Otherwise the mistake would show only when records are given up without their dead letters.
         var deadLetters = change.set().getOrDefault(DEAD_LETTER_TOPIC, "").trim();
         var prefix = settings.shareGroupDlqTopicPrefix().orElse("");

@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -71,25 +70,20 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                                         (node, answer) -> ConsumerGroupAdminReplies.classic(
                                                 node, (DescribeGroupsResponse) answer))
                                 : CompletableFuture.completedFuture(found))
-                        .thenCompose(found ->
-                                isMissing(found) && backend.metadata().featureLevel() >= FeatureLevel.STREAMS_GROUPS
-                                        ? ask(
-                                                name,
-                                                ConsumerGroupAdminRequests.describeStreams(name),
-                                                (node, answer) -> ConsumerGroupAdminReplies.streams(
-                                                        node, (StreamsGroupDescribeResponse) answer))
-                                        : CompletableFuture.completedFuture(found))
-                        .thenCompose(found -> isMissing(found) && servesShareGroups()
+                        .thenCompose(found -> isMissing(found)
+                                ? ask(
+                                        name,
+                                        ConsumerGroupAdminRequests.describeStreams(name),
+                                        (node, answer) -> ConsumerGroupAdminReplies.streams(
+                                                node, (StreamsGroupDescribeResponse) answer))
+                                : CompletableFuture.completedFuture(found))
+                        .thenCompose(found -> isMissing(found)
                                 ? ask(
                                         name,
                                         ConsumerGroupAdminRequests.describeShare(name),
                                         (node, answer) -> ConsumerGroupAdminReplies.share(
                                                 node, (ShareGroupDescribeResponse) answer))
                                 : CompletableFuture.completedFuture(found)));
-    }
-
-    private boolean servesShareGroups() {
-        return backend.metadata().featureLevel() >= FeatureLevel.SHARE_GROUPS;
     }
 
     @Override
@@ -106,10 +100,6 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
     @Override
     public CompletableFuture<Outcome<Boolean>> alterShareOffsets(
             String name, List<Committed> offsets, Duration timeout) {
-        if (!servesShareGroups()) {
-            return CompletableFuture.completedFuture(
-                    Outcome.reject(Reason.INVALID_REQUEST, ShareGroupHandlers.OLD_LEVEL));
-        }
         return withTopic(
                 timeout,
                 () -> ask(

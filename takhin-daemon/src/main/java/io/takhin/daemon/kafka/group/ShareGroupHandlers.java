@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.AuthorizedOperations;
 import io.takhin.daemon.kafka.api.Futures;
@@ -35,12 +34,9 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 /** The APIs of share groups (KIP-932) that the group coordinator answers: members, assignments and start offsets. */
 public final class ShareGroupHandlers {
 
-    static final String OLD_LEVEL = "share groups need a newer feature level: run takhin cluster upgrade";
-
     /** About how long it takes to initialize the state of a new share group's partitions. */
     private static final int INITIALIZATION_MS = 300;
 
-    private final ClusterState backend;
     private final GroupCoordinator coordinator;
     private final EffectiveConfigs settings;
     private final ConsumerGroupGrowth growth;
@@ -52,7 +48,6 @@ public final class ShareGroupHandlers {
      * @param stateTopic the topic of the share coordinator, which the first share group creates
      */
     public ShareGroupHandlers(ClusterState backend, ConsumerGroupCoordination groups, CoordinatorTopic stateTopic) {
-        this.backend = backend;
         this.coordinator = groups.coordinator();
         this.settings = groups.settings();
         this.growth = new ConsumerGroupGrowth(backend, groups.sizes());
@@ -77,9 +72,6 @@ public final class ShareGroupHandlers {
 
     /** Creates the topic of the share coordinator if it is missing. */
     private CompletableFuture<ApiError> prepare() {
-        if (backend.metadata().featureLevel() < FeatureLevel.SHARE_GROUPS) {
-            return CompletableFuture.completedFuture(new ApiError(Errors.UNSUPPORTED_VERSION, OLD_LEVEL));
-        }
         return stateTopic
                 .ensure()
                 .thenApply(KafkaErrors::of)

@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.AuthorizedOperations;
 import io.takhin.daemon.kafka.api.Reply;
@@ -47,7 +46,6 @@ public final class StreamsGroupHandlers {
 
     private static final int REPORTED_FAILURES_MAX = 3;
 
-    private final ClusterState backend;
     private final GroupCoordinator coordinator;
     private final ConsumerGroupGrowth growth;
     private final ApiHandler<CreateTopicsRequest> creation;
@@ -64,7 +62,6 @@ public final class StreamsGroupHandlers {
             ConsumerGroupCoordination groups,
             ApiHandler<CreateTopicsRequest> creation,
             Predicate<RequestContext> quota) {
-        this.backend = backend;
         this.coordinator = groups.coordinator();
         this.growth = new ConsumerGroupGrowth(backend, groups.sizes());
         this.creation = creation;
@@ -83,11 +80,6 @@ public final class StreamsGroupHandlers {
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> heartbeat(
             RequestContext context, StreamsGroupHeartbeatRequest request) {
-        if (backend.metadata().featureLevel() < FeatureLevel.STREAMS_GROUPS) {
-            return refusal(
-                    Errors.UNSUPPORTED_VERSION,
-                    "Streams groups need a newer feature level: run takhin cluster upgrade");
-        }
         var problem = Optional.ofNullable(request.data().topology()).flatMap(StreamsGroupHandlers::problem);
         if (problem.isPresent()) {
             return refusal(Errors.STREAMS_INVALID_TOPOLOGY, problem.get());

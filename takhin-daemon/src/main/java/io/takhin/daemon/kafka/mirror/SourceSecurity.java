@@ -138,7 +138,7 @@ final class SourceSecurity {
         for (var quota : quotas(source, broker, notes)) {
             var wanted = new ClientQuota(quota.user(), quota.clientId(), quota.address(), new TreeMap<>(quota.set()));
             QuotaLimit.of(wanted).forEach(there::add);
-            if (ports.backend().metadata().security().clientQuotas().stream()
+            if (ports.backend().metadata().security().quotas().stream()
                     .noneMatch(known -> known.isForSame(wanted)
                             && known.limits()
                                     .entrySet()
@@ -147,7 +147,7 @@ final class SourceSecurity {
             }
         }
         seenLimits.addAll(there);
-        seenLimits.retainAll(ports.backend().metadata().security().clientQuotas().stream()
+        seenLimits.retainAll(ports.backend().metadata().security().quotas().stream()
                 .flatMap(QuotaLimit::of)
                 .collect(Collectors.toSet()));
         seenLimits.stream()

@@ -61,7 +61,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
     public synchronized void update(Supplier<MetadataImage> newest) {
         var image = newest.get();
         metadata = image;
-        var quotas = image.security().clientQuotas();
+        var quotas = image.security().quotas();
         if (quotas.equals(known) || closed) {
             return;
         }

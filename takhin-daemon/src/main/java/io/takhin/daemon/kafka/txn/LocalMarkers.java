@@ -113,12 +113,8 @@ public final class LocalMarkers implements TxnMarkers {
 
     /** Why a marker is not written: NONE if it exists. Empty if it must be written. */
     private static Optional<Errors> refusal(ActiveProducer known, TxnMarker marker) {
-        // A transaction of the last epoch ends with a marker of the same epoch. Only earlier releases allow one.
-        boolean open =
-                known.epoch() == Short.MAX_VALUE && known.txnStartOffset().isPresent();
         if (marker.version() >= TransactionVersion.TV_2.featureLevel()
-                && known.epoch() >= marker.producer().epoch()
-                && !open) {
+                && known.epoch() >= marker.producer().epoch()) {
             return Optional.of(Errors.NONE);
         }
         return known.coordinatorEpoch() > marker.coordinatorEpoch()

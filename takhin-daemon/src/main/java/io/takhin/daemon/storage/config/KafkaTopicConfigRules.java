@@ -284,10 +284,7 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         return config;
     }
 
-    /**
-     * Clamps the configs that determine what a topic costs. Values that an earlier release accepted, or that come from
-     * the defaults, can be extreme.
-     */
+    /** Clamps the configs that determine what a topic costs. Values that come from the defaults can be extreme. */
     private static LogConfig limited(LogConfig config) {
         int interval = SEGMENT_BYTES_MIN / Math.max(1, config.maxIndexSize / INDEX_ENTRY_BYTES);
         if (config.fileDeleteDelayMs <= DELETE_DELAY_MS_MAX && config.indexInterval >= interval) {

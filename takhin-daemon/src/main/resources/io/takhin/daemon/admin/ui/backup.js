@@ -28,7 +28,7 @@ const GAPS = [
 ];
 
 function facts({ url, progress }) {
-  const { ageMs = -1, restorePointMs, pendingBytes, keyId, checkedMs, rehearsedMs, otherTimelines } = progress ?? {};
+  const { ageMs, restorePointMs, pendingBytes, keyId, checkedMs, rehearsedMs, otherTimelines } = progress;
   return [
     ['Newest restore point', ageMs < 0 ? problem('none') : `${clock(restorePointMs)} (${span(ageMs)} ago)`],
     ['Still to store', bytes(pendingBytes)],
@@ -41,13 +41,13 @@ function facts({ url, progress }) {
 }
 
 export function Backup() {
-  const reading = usePoll('backup', signal => callNodes('metrics', () => ({ topicsMax: 1 }), signal));
+  const reading = usePoll('backup', signal => callNodes('metrics', () => ({ maxTopics: 1 }), signal));
   const rows = reading.data?.filter(({ reply }) => reply) ?? [];
   const storing = rows.filter(({ reply }) => reply.backup);
   // The writer has the current state. The other nodes report what they last received from it.
-  const backup = (storing.find(({ node, reply }) => node === String(reply.backup.progress?.node)) ?? storing[0])?.reply
+  const backup = (storing.find(({ node, reply }) => node === String(reply.backup.progress.node)) ?? storing[0])?.reply
     .backup;
-  const gaps = backup?.progress?.gaps ?? [];
+  const gaps = backup?.progress.gaps ?? [];
   return [
     h(Heading, { words: ['backup', 'status'] }, 'Backup'),
     h(Missing, { what: 'Backup', reading }),

@@ -14,7 +14,7 @@ const LONG_MS = 10_000;
 
 /** The lag of each consumer group, as its coordinator measured it last. */
 async function readLags(signal) {
-  const answers = await callNodes('metrics', () => ({ topicsMax: 1 }), signal);
+  const answers = await callNodes('metrics', () => ({ maxTopics: 1 }), signal);
   const lags = new Map();
   const leftOut = answers.reduce((sum, { reply }) => sum + (reply?.consumerLagLeftOut ?? 0), 0);
   for (const { reply } of answers) {

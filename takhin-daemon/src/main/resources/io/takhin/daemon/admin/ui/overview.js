@@ -130,13 +130,13 @@ const state = node =>
 
 function Nodes({ cluster, lost, members, groups, histories }) {
   const rows = (
-    members?.members ?? cluster.nodes.map(node => ({ ...node, role: node.voter ? 'voter' : 'listener' }))
+    members?.members ?? cluster.nodes.map(node => ({ ...node, role: node.voter ? 'voter' : 'learner' }))
   ).map(node => (lost && node.id === cluster.nodeId ? { ...node, alive: false, silentSinceMs: lost.sinceMs } : node));
   const disk = (node, name) => bytes(histories?.get(node.id)?.last?.[name]);
   const columns = [
     { head: 'Node', class: 'w4', cell: node => h(Name, null, node.id) },
     { head: 'State', class: 'w9', cell: state },
-    { head: 'Role', class: 'wide w8', cell: node => (cluster.consensus ? (node.standby ? 'standby' : node.role.replace('listener', 'learner')) : 'single') },
+    { head: 'Role', class: 'wide w8', cell: node => (cluster.consensus ? (node.standby ? 'standby' : node.role) : 'single') },
     { head: 'Leads', cell: node => leads(groups, node.id) },
     { head: 'Lag', class: 'right w4', cell: node => (node.lag >= 0 ? number(node.lag) : '-') },
     { head: 'Logs', class: 'wide right w7', cell: node => disk(node, 'logBytes') },

@@ -33,7 +33,7 @@ function merged(before, after) {
 
 const skipping = (before, batches) => merged(before.unreadable, batches).slice(-SKIPPED_MAX);
 
-const readPage = (body, signal) => call('record.read', { recordsMax: PAGE, ...body }, { signal, timeoutMs: 60_000 });
+const readPage = (body, signal) => call('record.read', { maxRecords: PAGE, ...body }, { signal, timeoutMs: 60_000 });
 
 /** Returns the ends of the partitions. */
 async function readNewest(topic, choice, signal, show) {
@@ -93,7 +93,7 @@ async function follow(topic, choice, ends, signal, show) {
 async function readForwards(topic, choice, start, signal, show) {
   const base = { topic, filter: filter(choice), ...range(choice) };
   for (let positions = start, found = 0, more = true; more && found < PAGE; ) {
-    const reply = await readPage({ ...base, positions, recordsMax: PAGE - found }, signal);
+    const reply = await readPage({ ...base, positions, maxRecords: PAGE - found }, signal);
     // The node may have to catch up with the leader, or to wait for the user's quota.
     if (reply.more && left(reply.positions) === left(positions)) await pause(PAUSE_MS, signal);
     ({ positions, more } = reply);

@@ -14,7 +14,7 @@ const TOPICS_MAX = 10_000;
 
 /** Bytes per second by topic, from the counters of all nodes and those of the call before. */
 async function readRates(signal, last) {
-  const answers = await callNodes('metrics', () => ({ topicsMax: TOPICS_MAX }), signal);
+  const answers = await callNodes('metrics', () => ({ maxTopics: TOPICS_MAX }), signal);
   const counters = new Map(last?.counters);
   const rates = new Map();
   for (const { node, reply } of answers) {

@@ -34,6 +34,6 @@ class ClusterTlsHandlersTest {
         assertEquals(status, ofOperator);
         assertEquals(List.of(), ofOther.superusers());
         assertEquals(0, ofOther.users());
-        assertEquals("ab", ofOther.authorityHash());
+        assertEquals("ab", ofOther.caHash());
     }
 }

@@ -27,15 +27,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The bytes of entries and snapshots at each released feature level. Files of a released level are never rewritten;
- * {@code -Dgolden.write=true} creates those of a new one.
+ * The bytes of entries and snapshots at each feature level. Files of a released level are never rewritten;
+ * {@code -Dgolden.write=true} creates missing ones. To change a format before its release, see docs/releasing.md.
  */
 class FormatsTest {
 
     private static final Path GOLDEN = Path.of("src/test/resources/formats");
 
     @ParameterizedTest
-    @ValueSource(ints = {5})
+    @ValueSource(ints = {1})
     void entriesAndSnapshotsKeepTheirBytes(int level) throws IOException {
         // Given
         var file = GOLDEN.resolve("level-" + level + ".txt");
@@ -71,8 +71,8 @@ class FormatsTest {
                 lines.add("metadata " + SampleEntries.text(entry));
                 metadata.apply(1, ++index, entry.duplicate());
                 if (command instanceof MetadataCommand.HoldLeaders) {
-                    lines.add("metadata-checkpoint "
-                            + hex(index, metadata.capture().body()));
+                    lines.add(
+                            "metadata-snapshot " + hex(index, metadata.capture().body()));
                 }
             }
         }
@@ -82,10 +82,10 @@ class FormatsTest {
             lines.add("data " + HexFormat.of().formatHex(SampleEntries.bytes(bytes)));
             image = DataMachine.apply(image, 1, ++index, bytes.duplicate()).image();
             if (command instanceof DataCommand.PlaceTopic) {
-                var entry = SampleEntries.append().toBytes(level);
+                var entry = SampleEntries.append().toBytes();
                 lines.add("append " + HexFormat.of().formatHex(SampleEntries.bytes(entry)));
                 image = DataMachine.apply(image, 1, ++index, entry.duplicate()).image();
-                lines.add("data-checkpoint " + hex(index, RecordJson.toBytes(DataSnapshot.of(image, Set.of()))));
+                lines.add("data-snapshot " + hex(index, RecordJson.toBytes(DataSnapshot.of(image, Set.of()))));
             }
         }
         return lines;

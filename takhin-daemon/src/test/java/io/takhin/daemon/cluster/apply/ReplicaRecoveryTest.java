@@ -14,7 +14,7 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.metadata.Regrouping;
+import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendOrigin;
@@ -124,8 +124,7 @@ class ReplicaRecoveryTest {
 
         private Outcome<Appended> append(PartitionId partition, ByteBuffer batch) {
             var entry = new AppendEntry(1000, List.of(new AppendEntry.Item(partition, AppendOrigin.CLIENT, batch)));
-            return AppendReply.read(ByteBuffer.wrap(apply(entry.toBytes(FeatureLevel.NEWEST))), 1)
-                    .getFirst();
+            return AppendReply.read(ByteBuffer.wrap(apply(entry.toBytes())), 1).getFirst();
         }
 
         private void writeSnapshot() throws IOException {
@@ -696,7 +695,7 @@ class ReplicaRecoveryTest {
                 .getFirst()
                 .partitions();
         node.apply(DataGroup.toBytes(new DataCommand.Adopt(List.of(
-                new DataSnapshot.Topic(new Regrouping(0, 1, List.of(BROKEN)).regrouped(COMPACTED), 8, states)))));
+                new DataSnapshot.Topic(new HandoverStep(0, 1, List.of(BROKEN)).handedOver(COMPACTED), 8, states)))));
         assertTrue(node.replicas.isOffline(BROKEN));
 
         // When
@@ -764,7 +763,7 @@ class ReplicaRecoveryTest {
         var first = node.group.image();
         var child = takeOver(node);
         var item = new AppendEntry.Item(BROKEN, AppendOrigin.CLIENT, Records.batch("two"));
-        child.apply(3, 1, new AppendEntry(1000, List.of(item)).toBytes(FeatureLevel.NEWEST));
+        child.apply(3, 1, new AppendEntry(1000, List.of(item)).toBytes());
         child.apply(3, 2, release.duplicate());
         child.capture().flush();
         node.store.close();
@@ -810,7 +809,7 @@ class ReplicaRecoveryTest {
         var states = DataSnapshot.partitions(node.group.image(), List.of(BROKEN))
                 .getFirst()
                 .partitions();
-        var topic = new Regrouping(0, 1, List.of(BROKEN)).regrouped(TOPIC);
+        var topic = new HandoverStep(0, 1, List.of(BROKEN)).handedOver(TOPIC);
         child.apply(3, 0, DataGroup.toBytes(new DataCommand.Adopt(List.of(new DataSnapshot.Topic(topic, 8, states)))));
         return child;
     }
@@ -956,7 +955,7 @@ class ReplicaRecoveryTest {
         // When
         var reply = node.apply(ByteBuffer.wrap("{\"deleteTopic\":{}}".getBytes(StandardCharsets.UTF_8)));
         node.apply(ByteBuffer.allocate(0));
-        node.apply(ByteBuffer.wrap(new byte[] {AppendEntry.CLIENTS, 0, 0}));
+        node.apply(ByteBuffer.wrap(new byte[] {AppendEntry.KIND, 0, 0}));
         node.apply(ByteBuffer.wrap(new byte[] {DataMachine.COMMAND, '{', '}'}));
 
         // Then

@@ -57,10 +57,10 @@ class ReplicaSimulationTest {
         } else if (time != null) {
             simulate(new Random().nextInt(1_000_000_000), Duration.parse(time));
         } else {
-            int regroupings = IntStream.rangeClosed(1, CLUSTERS)
+            int handoverSteps = IntStream.rangeClosed(1, CLUSTERS)
                     .map(seed -> simulate(seed, PlantedBug.NONE))
                     .sum();
-            assertTrue(regroupings > CLUSTERS, regroupings + " partitions changed their data group");
+            assertTrue(handoverSteps > CLUSTERS, handoverSteps + " partitions changed their data group");
         }
     }
 
@@ -92,7 +92,7 @@ class ReplicaSimulationTest {
                 cluster.step();
             }
             cluster.settle();
-            return cluster.regroupings();
+            return cluster.handoverSteps();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("-Dtakhin.seed=" + seed + ": " + e.getMessage(), e);
         }

@@ -8,6 +8,7 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
+import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -15,8 +16,6 @@ import io.takhin.daemon.core.metadata.MirrorChange;
 import io.takhin.daemon.core.metadata.MirrorLink;
 import io.takhin.daemon.core.metadata.MirrorStop;
 import io.takhin.daemon.core.metadata.NodeAddress;
-import io.takhin.daemon.core.metadata.Reassignment;
-import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.ReplicaTarget;
 import io.takhin.daemon.core.metadata.RequestedMove;
@@ -56,7 +55,12 @@ final class SampleEntries {
     private SampleEntries() {}
 
     static List<MetadataCommand> metadata() {
-        var all = new ArrayList<>(metadata(FeatureLevel.NEWEST));
+        return metadata(FeatureLevel.NEWEST);
+    }
+
+    /** The metadata commands of a cluster at a feature level. */
+    static List<MetadataCommand> metadata(int level) {
+        var all = new ArrayList<>(basics(level));
         // The last one deletes the topic.
         all.addAll(all.size() - 1, placement());
         all.addAll(mirror());
@@ -83,8 +87,8 @@ final class SampleEntries {
                 new MetadataCommand.ChangeMirror(new MirrorChange.Delete("old")));
     }
 
-    /** Those of a cluster at a feature level. */
-    static List<MetadataCommand> metadata(int level) {
+    /** Those that format a cluster and change its topics, members and security. */
+    private static List<MetadataCommand> basics(int level) {
         var node = new NodeAddress(4, "db4:7000");
         var before = new Membership(List.of(new NodeAddress(1, "db1:7000")), List.of());
         var change = new MembershipChange(
@@ -126,15 +130,14 @@ final class SampleEntries {
 
     /** Those that place data groups, for a cluster with the topic. */
     private static List<MetadataCommand> placement() {
-        var regrouping = new Regrouping(0, 2, List.of(new PartitionId(ORDERS, 0)));
+        var step = new HandoverStep(0, 2, List.of(new PartitionId(ORDERS, 0)));
         var group = placement(2, 0);
         return List.of(
                 new MetadataCommand.Balance(true, List.of(1, 2, 3, 4)),
                 new MetadataCommand.PlaceGroups(List.of(group)),
-                new MetadataCommand.StartRegrouping(regrouping),
-                new MetadataCommand.EndRegrouping(regrouping),
+                new MetadataCommand.StartHandoverStep(step),
+                new MetadataCommand.EndHandoverStep(step),
                 new MetadataCommand.PlaceGroups(List.of(group.complete())),
-                new MetadataCommand.ReassignGroup(0, new Reassignment(List.of(3, 1, 2), List.of(1, 2, 4))),
                 new MetadataCommand.ReplaceGroup(placement(3, 1), null, null),
                 new MetadataCommand.ReplaceGroup(placement(4, 3), true, null),
                 new MetadataCommand.RequestMoves(
@@ -154,7 +157,12 @@ final class SampleEntries {
     }
 
     static List<DataCommand> data() {
-        var all = new ArrayList<>(data(FeatureLevel.NEWEST));
+        return data(FeatureLevel.NEWEST);
+    }
+
+    /** The commands of a data group at a feature level. */
+    static List<DataCommand> data(int level) {
+        var all = new ArrayList<>(topicLife(level));
         all.addAll(
                 all.size() - 1,
                 List.of(
@@ -164,8 +172,8 @@ final class SampleEntries {
         return all;
     }
 
-    /** Those of a cluster at a feature level. */
-    static List<DataCommand> data(int level) {
+    /** Those from the placement of a topic to its deletion. */
+    private static List<DataCommand> topicLife(int level) {
         return List.of(
                 new DataCommand.RaiseFeatureLevel(level, null),
                 new DataCommand.PlaceTopic(TOPIC, 7),
@@ -193,8 +201,7 @@ final class SampleEntries {
         var entries = new java.util.ArrayList<ByteBuffer>();
         for (var command : data()) {
             if (command instanceof DataCommand.Trim) {
-                entries.add(append().toBytes(FeatureLevel.UNSET));
-                entries.add(append().toBytes(FeatureLevel.NEWEST));
+                entries.add(append().toBytes());
             }
             entries.add(DataGroup.toBytes(command));
         }

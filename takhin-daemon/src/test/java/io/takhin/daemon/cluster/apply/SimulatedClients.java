@@ -127,8 +127,7 @@ final class SimulatedClients {
                     AppendOrigin.COORDINATOR,
                     Records.idempotent(coordinator, 0, random.nextInt(9), "offsets")));
         }
-        int level = ((DataGroup) leader.machine()).image().featureLevel();
-        var entry = new AppendEntry(cluster.clockMs(leader.raft().leader()), items).toBytes(level);
+        var entry = new AppendEntry(cluster.clockMs(leader.raft().leader()), items).toBytes();
         boolean lost = random.nextInt(20) == 0;
         leader.raft().propose(entry, reply -> {
             if (!lost) {

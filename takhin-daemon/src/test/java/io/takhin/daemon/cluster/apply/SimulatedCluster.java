@@ -220,8 +220,8 @@ final class SimulatedCluster {
         }
     }
 
-    int regroupings() {
-        return splits.regroupings();
+    int handoverSteps() {
+        return splits.handoverSteps();
     }
 
     private void elect(SimulatedRaft raft) {

@@ -1,12 +1,12 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.json.RecordJson;
-import io.takhin.daemon.cluster.placement.Regrouper;
+import io.takhin.daemon.cluster.placement.HandoverRunner;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
+import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.MetadataCommand;
-import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * Moves partitions of the first data group to the last one with the real {@link Regrouper}, while all else continues.
+ * Moves partitions of the first data group to the last one with the real {@link HandoverRunner}, while all else
+ * continues.
  */
-final class SimulatedSplits implements Regrouper.DataGroups {
+final class SimulatedSplits implements HandoverRunner.DataGroups {
 
     private static final int CHILD = SimulatedCluster.DATA_GROUPS - 1;
     private static final int WAIT_STEPS = 300;
@@ -28,7 +29,7 @@ final class SimulatedSplits implements Regrouper.DataGroups {
 
     private final SimulatedCluster cluster;
     private boolean running;
-    private int regroupings;
+    private int handoverSteps;
 
     SimulatedSplits(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -45,10 +46,10 @@ final class SimulatedSplits implements Regrouper.DataGroups {
             var child = DataGroupPlacement.first(CHILD, VOTERS, 3, new DataGroupSeed(List.of(), 1), 0);
             propose(new MetadataCommand.PlaceGroups(List.of(child)));
         } else if (isQuiet()) {
-            var next = Regrouping.next(image, 0, CHILD, true).partitions();
+            var next = HandoverStep.next(image, 0, CHILD, true).partitions();
             if (!next.isEmpty()) {
                 var partition = next.get(cluster.random().nextInt(next.size()));
-                propose(new MetadataCommand.StartRegrouping(new Regrouping(0, CHILD, List.of(partition))));
+                propose(new MetadataCommand.StartHandoverStep(new HandoverStep(0, CHILD, List.of(partition))));
             }
         } else {
             finish();
@@ -56,12 +57,12 @@ final class SimulatedSplits implements Regrouper.DataGroups {
     }
 
     /** How often partitions have changed their group. */
-    int regroupings() {
-        return regroupings;
+    int handoverSteps() {
+        return handoverSteps;
     }
 
     boolean isQuiet() {
-        return cluster.image().control().placement().regrouping() == null;
+        return cluster.image().control().placement().handoverStep() == null;
     }
 
     /** Continues a change of groups that has begun. */
@@ -72,8 +73,9 @@ final class SimulatedSplits implements Regrouper.DataGroups {
         var now = cluster.metadata().orElseThrow();
         running = true;
         try {
-            propose(new Regrouper(this).run(now.image().control().placement().regrouping(), now.image(), now.index()));
-            regroupings++;
+            propose(new HandoverRunner(this)
+                    .run(now.image().control().placement().handoverStep(), now.image(), now.index()));
+            handoverSteps++;
             if (cluster.random().nextInt(4) == 0) {
                 losePowerWhenForgotten();
             }

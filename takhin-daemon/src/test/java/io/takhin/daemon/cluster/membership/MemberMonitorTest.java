@@ -65,11 +65,11 @@ class MemberMonitorTest {
         // Given: a node that was reachable a moment ago and has stopped
         withMonitor(FreePorts.next(), Duration.ofHours(1), watch -> {
             // A new leader of a data group has not heard from it, whatever time it reports.
-            watch.followersAnswered(List.of(new NodeStatus.Led(
-                    "data-0", 9, List.of(new NodeStatus.Follower(2, -1, 1200)), 2L, null, null, null)));
+            watch.followersAnswered(List.of(
+                    new NodeStatus.Led("data-0", 9, List.of(new NodeStatus.Follower(2, -1, 1200)), 2, null, null)));
             assertFalse(watch.alive(2));
-            watch.followersAnswered(List.of(new NodeStatus.Led(
-                    "metadata", 0, List.of(new NodeStatus.Follower(2, 0, 0)), 1L, null, null, null)));
+            watch.followersAnswered(List.of(
+                    new NodeStatus.Led("metadata", 0, List.of(new NodeStatus.Follower(2, 0, 0)), 1, null, null)));
             assertTrue(watch.alive(2));
 
             // When
@@ -105,8 +105,8 @@ class MemberMonitorTest {
     @Test
     void noticesAVoterThatRepliesToItsLeaderButSendsNoStatus() throws IOException {
         var silenceMax = Duration.ofSeconds(1);
-        var replied = List.of(
-                new NodeStatus.Led("metadata", 0, List.of(new NodeStatus.Follower(2, 0, 0)), 1L, null, null, null));
+        var replied =
+                List.of(new NodeStatus.Led("metadata", 0, List.of(new NodeStatus.Follower(2, 0, 0)), 1, null, null));
         try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             withMonitor(silent.getLocalPort(), silenceMax, watch -> {
                 // Given

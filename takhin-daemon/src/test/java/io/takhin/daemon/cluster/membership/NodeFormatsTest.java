@@ -1,11 +1,9 @@
 package io.takhin.daemon.cluster.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.security.JoinTicket;
 import io.takhin.common.json.RecordJson;
-import io.takhin.common.json.RecordShape;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.apply.PeerAdmission;
@@ -14,9 +12,6 @@ import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
-import io.takhin.daemon.core.security.CertificateAuthority;
-import io.takhin.daemon.core.security.SecurityChange;
-import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.raft.peer.PeerIdentity;
@@ -35,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 class NodeFormatsTest {
 
-    private static final Path GOLDEN = Path.of("src/test/resources/formats/nodes-level-5.txt");
+    private static final Path GOLDEN = Path.of("src/test/resources/formats/nodes-level-1.txt");
 
     private static final TopicId TOPIC = new TopicId(1, 2);
 
@@ -57,8 +52,7 @@ class NodeFormatsTest {
                     new NodeStatus.Configuration(4, true, List.of(1, 3), List.of(4), List.of(5)),
                     "m",
                     true,
-                    List.of(new NodeStatus.Led(
-                            "data-0", 8, List.of(new NodeStatus.Follower(1, 7, 20)), null, null, null, null)),
+                    List.of(new NodeStatus.Led("data-0", 8, List.of(new NodeStatus.Follower(1, 7, 20)), 2, null, null)),
                     new PartitionCapacity(100, "raise it"),
                     new NodeStatus.Levels(1, 2),
                     Map.of("internal", "b:4"),
@@ -66,7 +60,7 @@ class NodeFormatsTest {
                     null,
                     null,
                     null,
-                    null,
+                    Map.of("default", "ssl"),
                     null,
                     null,
                     null),
@@ -76,10 +70,12 @@ class NodeFormatsTest {
             new ReplicaQuery.Status(),
             new ReplicaQuery.Join("c", 2, 4, 1, 5, null),
             new ReplicaQuery.Admit("k", 2, 3, "i"),
+            new ReplicaQuery.OnPartition(TOPIC, 1, new PartitionQuery.Status()),
             new ReplicaQuery.Extents(),
             new ReplicaQuery.Hash(7, List.of(new ReplicaQuery.Extent(TOPIC, 1, 2, 3))),
             new ReplicaQuery.TakeSnapshot(7),
             new ReplicaQuery.SnapshotProgress(8, 7, "full"),
+            new JoinTicket("i", "s", 4, "c", "h", List.of("a:3")),
             PeerAdmission.refused("known", "reset it"),
             new CommandReply(
                     new Rejection(Rejection.Reason.NOT_READY, "wait"),
@@ -92,6 +88,7 @@ class NodeFormatsTest {
         // Given
         var lines = SAMPLES.stream().map(NodeFormatsTest::line).toList();
         if (Boolean.getBoolean("golden.write") && Files.notExists(GOLDEN)) {
+            Files.createDirectories(GOLDEN.getParent());
             Files.write(GOLDEN, lines);
         }
 
@@ -108,25 +105,6 @@ class NodeFormatsTest {
             var bytes = json.getBytes(StandardCharsets.UTF_8);
             assertEquals(SAMPLES.get(n), RecordJson.read(bytes, type, RecordJson.Unknown.IGNORE));
         }
-    }
-
-    @Test
-    void renamedRecordsKeepTheirNamesInJson() {
-        // Given
-        var install = new SecurityChange.InstallCa(new CertificateAuthority("c", "k"));
-        var ticket = new JoinTicket("i", "s", 4, "c", "h", List.of());
-        var request = new ReplicaQuery.OnPartition(TOPIC, 1, new PartitionQuery.Status());
-        var state = RecordShape.of(SecurityState.class).components().stream()
-                .map(RecordShape.Component::name)
-                .toList();
-
-        // Then
-        assertEquals(
-                "InstallCa {\"type\":\"installAuthority\",\"authority\":{\"certificate\":\"c\",\"key\":\"k\"}}",
-                line(install));
-        assertTrue(line(ticket).contains("\"authorityHash\":\"h\""), line(ticket));
-        assertTrue(line(request).contains("\"question\":{"), line(request));
-        assertTrue(state.contains("authority"), state::toString);
     }
 
     private static String line(Record sample) {

@@ -3,7 +3,6 @@ package io.takhin.daemon.cluster.propose;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.PathBenchmark;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
@@ -40,7 +39,6 @@ public class ProposerBenchmark extends PathBenchmark {
                 ProposerBenchmark::applied,
                 new LargeEntries(ProposerBenchmark::applied)::submit,
                 () -> false,
-                () -> FeatureLevel.NEWEST,
                 Clock.systemUTC(),
                 System::nanoTime,
                 Thread.ofPlatform().daemon().factory());

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.AppendReply;
@@ -85,7 +84,6 @@ class ProposerTest {
             submitter,
             new LargeEntries(submitter)::submit,
             elected::get,
-            () -> FeatureLevel.NEWEST,
             Clock.systemUTC(),
             this::nanoTime,
             Thread.ofPlatform().daemon().factory());
@@ -161,7 +159,7 @@ class ProposerTest {
         // When
         var _ = append(100);
         // Then
-        assertEquals(100, submitter.next().entry().getInt(1 + 8 + 4 + 16 + 4));
+        assertEquals(100, submitter.next().entry().getInt(1 + 8 + 4 + 16 + 4 + 1));
         assertEquals(1, submitter.next().items());
     }
 

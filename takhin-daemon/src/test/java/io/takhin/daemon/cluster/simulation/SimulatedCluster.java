@@ -246,7 +246,7 @@ final class SimulatedCluster {
                         machines.values().stream(),
                         metadata().control().placement().groups().stream()
                                 .filter(group -> !group.nodes().isEmpty()),
-                        Stream.ofNullable(metadata.control().placement().regrouping()),
+                        Stream.ofNullable(metadata.control().placement().handoverStep()),
                         Stream.ofNullable(metadata.control().change()),
                         metadata.topicsByName().stream().map(topic -> topic.name() + " in " + topic.groups()))
                 .flatMap(lines -> lines.map(String::valueOf))

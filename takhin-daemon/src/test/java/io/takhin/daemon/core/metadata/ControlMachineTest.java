@@ -72,7 +72,7 @@ class ControlMachineTest {
 
         // Then
         assertEquals(
-                Rejection.Reason.CHANGE_UNDER_WAY,
+                Rejection.Reason.CHANGE_IN_PROGRESS,
                 assertInstanceOf(Decision.Rejected.class, second).rejection().reason());
     }
 

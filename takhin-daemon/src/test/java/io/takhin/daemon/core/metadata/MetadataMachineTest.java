@@ -132,9 +132,8 @@ class MetadataMachineTest {
     }
 
     @Test
-    void theNewestLevelHasRoomForTheThrottlesOfAReassignmentAndTheConfigsOfManyConsumerGroups() {
+    void hasRoomForTheThrottlesOfAReassignmentAndTheConfigsOfManyConsumerGroups() {
         // Given
-        var image = WITH_ORDERS.with(List.of(new MetadataEvent.FeatureLevelRaised(FeatureLevel.NEWEST)));
         var throttles = Map.of("k", "999:1,999:2,999:3,".repeat(2000));
         var tooLong = Map.of("k", "é".repeat(MetadataMachine.CONFIG_BYTES_MAX / 2));
         var ofGroups = new MetadataCommand.AlterNodeConfigs("1", Map.of("k", "v".repeat(100_000)), List.of());
@@ -142,23 +141,19 @@ class MetadataMachineTest {
         // Then
         assertEquals(
                 throttles,
-                after(image, new AlterConfigs(ORDERS, throttles, List.of()))
+                after(WITH_ORDERS, new AlterConfigs(ORDERS, throttles, List.of()))
                         .topic(ORDERS)
                         .orElseThrow()
                         .configs());
-        assertEquals(Reason.INVALID_CONFIG, refused(image, new AlterConfigs(ORDERS, tooLong, List.of())));
-        assertEquals(ofGroups.set(), after(image, ofGroups).control().configsOf("1"));
-        assertEquals(Reason.INVALID_CONFIG, refused(WITH_ORDERS, ofGroups));
+        assertEquals(Reason.INVALID_CONFIG, refused(WITH_ORDERS, new AlterConfigs(ORDERS, tooLong, List.of())));
+        assertEquals(ofGroups.set(), after(WITH_ORDERS, ofGroups).control().configsOf("1"));
     }
 
     @Test
     void noTopicTakesTheNameOfACoordinatorsTopic() {
-        // Given
-        var image = CLUSTER.with(List.of(new MetadataEvent.FeatureLevelRaised(FeatureLevel.NEWEST)));
-
         // Then
-        assertEquals(Reason.INVALID_TOPIC, refused(image, create(ORDERS, "__consumer.offsets", 1)));
-        assertTrue(after(image, create(ORDERS, "__consumer_offsets", 1))
+        assertEquals(Reason.INVALID_TOPIC, refused(CLUSTER, create(ORDERS, "__consumer.offsets", 1)));
+        assertTrue(after(CLUSTER, create(ORDERS, "__consumer_offsets", 1))
                 .topic(ORDERS)
                 .isPresent());
     }
@@ -166,8 +161,8 @@ class MetadataMachineTest {
     @Test
     void boundsTheSizeOfConfigs() {
         // Given
-        var tooLong = Map.of("k", "v".repeat(MetadataMachine.CONFIG_CHARS_MAX));
-        var longest = Map.of("k", "v".repeat(MetadataMachine.CONFIG_CHARS_MAX - 1));
+        var tooLong = Map.of("k", "v".repeat(MetadataMachine.CONFIG_BYTES_MAX));
+        var longest = Map.of("k", "v".repeat(MetadataMachine.CONFIG_BYTES_MAX - 1));
 
         // Then
         assertEquals(

@@ -351,9 +351,9 @@ class ElasticGroupsTest {
                     moves.stream().map(PlacementMove::after).toList()));
             var command = planner().nextCommand();
             command.ifPresent(this::decide);
-            if (command.orElse(null) instanceof MetadataCommand.StartRegrouping(var regrouping)) {
-                assertTrue(regrouping.to() > regrouping.from() && term(regrouping.to()) > term(regrouping.from()));
-                decide(new MetadataCommand.EndRegrouping(regrouping));
+            if (command.orElse(null) instanceof MetadataCommand.StartHandoverStep(var started)) {
+                assertTrue(started.to() > started.from() && term(started.to()) > term(started.from()));
+                decide(new MetadataCommand.EndHandoverStep(started));
             }
             if (moves.isEmpty() && command.isEmpty()) {
                 return;

@@ -17,6 +17,8 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.Reassignment;
+import io.takhin.daemon.core.metadata.ReplicaTarget;
+import io.takhin.daemon.core.metadata.RequestedMove;
 import io.takhin.daemon.core.placement.PlacementNode.State;
 import io.takhin.daemon.port.Records;
 import java.util.List;
@@ -110,7 +112,7 @@ class PlacementPlannerTest {
     void afterAReassignmentOnlyLostNodesAreReplacedUntilBalancingIsAskedFor() {
         // Given
         grown(4);
-        decide(new MetadataCommand.ReassignGroup(0, new Reassignment(List.of(3, 2, 1), FIRST)));
+        reassign(0, List.of(3, 2, 1));
 
         // Then
         assertEquals(List.of(), planner(nodes(4), GIB).nextMoves());
@@ -137,7 +139,7 @@ class PlacementPlannerTest {
     void anOutdatedPlanDoesNotUndoAReassignment() {
         grown(4);
         var planned = planner(nodes(4), GIB).nextMoves().getFirst().after();
-        decide(new MetadataCommand.ReassignGroup(planned.group(), new Reassignment(List.of(5, 1, 2), FIRST)));
+        reassign(planned.group(), List.of(5, 1, 2));
 
         var decision = MetadataMachine.decide(image, new MetadataCommand.PlaceGroups(List.of(planned)));
 
@@ -175,6 +177,16 @@ class PlacementPlannerTest {
 
         // Then
         assertEquals(Set.of(0), Set.copyOf(image.topic(ORDERS).orElseThrow().groups()));
+    }
+
+    /** Starts the move of a data group that a client has requested for all of its partitions. */
+    private void reassign(int group, List<Integer> nodes) {
+        decide(new MetadataCommand.RequestMoves(image.partitionsOf(group)
+                .map(id -> RequestedMove.of(id, ReplicaTarget.on(nodes)))
+                .toList()));
+        var placement = image.control().placed(group).orElseThrow();
+        decide(new MetadataCommand.StartRequestedMove(
+                placement.on(nodes).with(nodes.size(), new Reassignment(nodes, FIRST))));
     }
 
     /** Three nodes that have all groups, when the fourth one has been added. */

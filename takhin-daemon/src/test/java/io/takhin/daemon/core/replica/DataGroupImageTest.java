@@ -3,6 +3,7 @@ package io.takhin.daemon.core.replica;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.TopicId;
@@ -16,8 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DataGroupImageTest {
 
@@ -48,7 +47,6 @@ class DataGroupImageTest {
         assertEquals(4 * 5, both.producerBytes());
         assertEquals(2 * 5, fewer.producerBytes());
         assertEquals(5, none.producerBytes());
-        assertEquals(4 << 10, both.at(FeatureLevel.OLDEST).producerBytes());
         assertEquals(0, both.without(TOPIC.id()).producerBytes());
     }
 
@@ -72,16 +70,15 @@ class DataGroupImageTest {
     }
 
     private static List<byte[]> pages(DataGroupImage image, TopicState topic) {
-        var packed = Objects.requireNonNull(DataSnapshot.of(image, Set.of()).packed());
+        var packed = DataSnapshot.of(image, Set.of()).packed();
         return Objects.requireNonNull(packed.get(topic.id().toString()));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.OLDEST, FeatureLevel.NEWEST})
-    void restoresEveryKindOfPartitionFromASnapshot(int level) {
+    @Test
+    void restoresEveryKindOfPartitionFromASnapshot() {
         // Given
         var topic = new TopicState(TOPIC.id(), "many", Collections.nCopies(5000, 0), 1, new TreeMap<>(), 5, null);
-        var image = DataGroupImage.empty(0).at(level).with(topic, 1);
+        var image = DataGroupImage.empty(0).at(FeatureLevel.NEWEST).with(topic, 1);
         for (int n = 4; n < topic.partitionCount(); n++) {
             image = image.with(topic.partition(n), new PartitionState(n, Long.MAX_VALUE - n, Producers.NONE));
         }
@@ -99,6 +96,6 @@ class DataGroupImageTest {
         assertEquals(image.producerBytes(), read.image().producerBytes());
         assertEquals(incomplete, read.incomplete());
         assertArrayEquals(body, RecordJson.toBytes(DataSnapshot.of(read.image(), incomplete)));
-        assertEquals(level == FeatureLevel.NEWEST, body.length < 30 * topic.partitionCount());
+        assertTrue(body.length < 30 * topic.partitionCount());
     }
 }

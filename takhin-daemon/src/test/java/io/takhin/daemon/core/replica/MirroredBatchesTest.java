@@ -57,7 +57,7 @@ class MirroredBatchesTest {
 
     private boolean append(AppendOrigin origin, ByteBuffer content) {
         var entry = new AppendEntry(0, List.of(new AppendEntry.Item(PARTITION, origin, content)));
-        var applied = DataMachine.apply(image, TERM, 1, entry.toBytes(FeatureLevel.NEWEST));
+        var applied = DataMachine.apply(image, TERM, 1, entry.toBytes());
         image = applied.image();
         effects = applied.effects();
         return ((DataMachine.Reply.Appends) applied.reply()).outcomes().getFirst() instanceof Outcome.Done<Appended>;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -61,8 +60,7 @@ class ProducerEvictionTest {
 
     private Plan plan(BatchHeader batch, long nowMs) {
         var state = image.partition(FIRST);
-        return state.producers()
-                .plan(List.of(batch), AppendOrigin.CLIENT, state.endOffset(), nowMs, image.featureLevel());
+        return state.producers().plan(List.of(batch), AppendOrigin.CLIENT, state.endOffset(), nowMs);
     }
 
     private void write(BatchHeader batch, long nowMs) {
@@ -331,20 +329,5 @@ class ProducerEvictionTest {
     private static ByteBuffer records(long id) {
         return MemoryRecords.withIdempotentRecords(Compression.NONE, id, (short) 0, 0, new SimpleRecord(new byte[1]))
                 .buffer();
-    }
-
-    @Test
-    void nothingIsEvictedAtTheOldestFeatureLevel() {
-        // Given
-        image = DataGroupImage.empty(0).at(FeatureLevel.OLDEST).with(TOPIC, 1);
-        write(batch(1, 0, 0), NOW);
-
-        // When
-        var applied = apply(new DataCommand.EvictProducers(NOW + 1, NOW + 1, true));
-
-        // Then
-        assertNotNull(applied.fault());
-        assertEquals(1, image.producers(FIRST).byId().size());
-        assertEquals(Optional.empty(), memory(100).eviction());
     }
 }

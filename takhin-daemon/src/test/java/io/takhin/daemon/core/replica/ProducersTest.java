@@ -3,7 +3,6 @@ package io.takhin.daemon.core.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Producers.Plan;
 import java.util.List;
@@ -26,11 +25,11 @@ class ProducersTest {
     }
 
     private Plan plan(BatchHeader... batches) {
-        return producers.plan(List.of(batches), AppendOrigin.CLIENT, endOffset, 5, FeatureLevel.NEWEST);
+        return producers.plan(List.of(batches), AppendOrigin.CLIENT, endOffset, 5);
     }
 
     private Plan planOfCoordinator(BatchHeader batch) {
-        return producers.plan(List.of(batch), AppendOrigin.COORDINATOR, endOffset, 5, FeatureLevel.NEWEST);
+        return producers.plan(List.of(batch), AppendOrigin.COORDINATOR, endOffset, 5);
     }
 
     private void write(BatchHeader batch) {

@@ -2,9 +2,7 @@ package io.takhin.daemon.core.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.security.SecurityChange.AlterQuota;
@@ -34,7 +32,7 @@ class QuotaMachineTest {
     private SecurityState state = SecurityState.NONE;
 
     private Outcome<SecurityState> decide(AlterQuota change) {
-        return SecurityMachine.decide(state, change, "c2VjcmV0", FeatureLevel.NEWEST);
+        return SecurityMachine.decide(state, change, "c2VjcmV0");
     }
 
     private void apply(AlterQuota change) {
@@ -67,14 +65,14 @@ class QuotaMachineTest {
         // Then
         assertEquals(
                 List.of(Map.of("consumer_byte_rate", 30.0), Map.of("producer_byte_rate", 20.0)),
-                state.clientQuotas().stream().map(ClientQuota::limits).toList());
+                state.quotas().stream().map(ClientQuota::limits).toList());
 
         // When
         apply(new AlterQuota("shop", null, null, Map.of(), List.of("consumer_byte_rate")));
         apply(new AlterQuota("shop", "", null, Map.of(), List.of("producer_byte_rate")));
 
         // Then: as before there were quotas
-        assertNull(state.quotas());
+        assertEquals(List.of(), state.quotas());
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.security.Acl;
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.security.SecurityChange.AddJoinToken;
@@ -31,8 +30,7 @@ class SecurityMachineTest {
     private SecurityState state = SecurityState.NONE;
 
     private void apply(SecurityChange change) {
-        if (SecurityMachine.decide(state, change, "c2VjcmV0", FeatureLevel.NEWEST)
-                instanceof Outcome.Done<SecurityState>(var next)) {
+        if (SecurityMachine.decide(state, change, "c2VjcmV0") instanceof Outcome.Done<SecurityState>(var next)) {
             state = next;
         } else {
             throw new AssertionError(change + " was rejected");
@@ -40,8 +38,7 @@ class SecurityMachineTest {
     }
 
     private Rejection rejection(SecurityChange change) {
-        return assertInstanceOf(
-                        Outcome.Rejected.class, SecurityMachine.decide(state, change, "c2VjcmV0", FeatureLevel.NEWEST))
+        return assertInstanceOf(Outcome.Rejected.class, SecurityMachine.decide(state, change, "c2VjcmV0"))
                 .rejection();
     }
 

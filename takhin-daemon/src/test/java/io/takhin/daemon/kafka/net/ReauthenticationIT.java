@@ -64,7 +64,7 @@ class ReauthenticationIT {
                 null,
                 false,
                 new TreeMap<>(),
-                null);
+                List.of());
         var users = new SaslUsers(Map.of(), () -> state, new PasswordLogins(new ScramPasswords()), new AuditLog());
         var security = ListenerSecurity.of("SASL_PLAINTEXT", Map.of(), List.of(), users);
         listener = KafkaListeners.bind(

@@ -38,7 +38,6 @@ class MarkersTest {
     private Outcome<MetadataImage> refreshed = Outcome.done(latest);
     private boolean leads = true;
     private int appended;
-    private int knownEpoch = 3;
 
     /** A partition with a producer of epoch 3 whose last transaction the coordinator of epoch 7 ended. */
     private Backend backend() {
@@ -50,8 +49,8 @@ class MarkersTest {
                     case "topic" -> CompletableFuture.completedFuture(refreshed.flatMap(image -> image.existing("t")));
                     case "leader" -> Outcome.done(new PartitionLeader(leads, 1));
                     case "transactionalProducers" ->
-                        CompletableFuture.completedFuture(Outcome.done(List.of(
-                                new ActiveProducer(1, knownEpoch, 0, 0, COORDINATOR_EPOCH, OptionalLong.of(10)))));
+                        CompletableFuture.completedFuture(Outcome.done(
+                                List.of(new ActiveProducer(1, 3, 0, 0, COORDINATOR_EPOCH, OptionalLong.of(10)))));
                     case "append" -> {
                         appended++;
                         yield CompletableFuture.completedFuture(Outcome.done(new Appended(10, 11, -1, 0, false)));
@@ -105,19 +104,6 @@ class MarkersTest {
         // Then
         assertEquals(Errors.NONE, error);
         assertEquals(0, appended);
-    }
-
-    @Test
-    void endsATransactionOfTheLastEpoch() throws Exception {
-        // Given
-        knownEpoch = Short.MAX_VALUE;
-
-        // When
-        var error = write(Short.MAX_VALUE, COORDINATOR_EPOCH, 2);
-
-        // Then
-        assertEquals(Errors.NONE, error);
-        assertEquals(1, appended);
     }
 
     @Test

@@ -1,10 +1,9 @@
 package io.takhin.daemon.cluster.placement;
 
-import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
-import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
@@ -16,10 +15,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Carries out the {@link Regrouping} that is stored in the metadata: it hands over some partitions from one data group,
- * the source, to another, the target. Both groups are on the same nodes, so no record is copied. The target continues
- * the same partition logs, and only their offsets and producer state are transferred. The metadata leader runs these
- * steps:
+ * Carries out the {@link HandoverStep} that is stored in the metadata: it hands over some partitions from one data
+ * group, the source, to another, the target. Both groups are on the same nodes, so no record is copied. The target
+ * continues the same partition logs, and only their offsets and producer state are transferred. The metadata leader
+ * runs these steps:
  *
  * <p>The source prepares by opening all partitions of the topics ({@code PlaceTopic}) and taking a snapshot, which
  * syncs most records while appends continue. Then, first, it commits {@code Release}. From that entry on it refuses
@@ -27,10 +26,10 @@ import java.util.Optional;
  * that includes the release. That syncs the partition logs, which is needed because the target's Raft log will not
  * contain the earlier records. Third, the target is raised to the cluster's feature level and commits {@code Adopt}
  * with that state, omitting topics that have been deleted meanwhile, and a majority of it takes a snapshot too, because
- * a node that restarts discards logs that no snapshot names. Last, the caller proposes {@code EndRegrouping}, which
+ * a node that restarts discards logs that no snapshot names. Last, the caller proposes {@code EndHandoverStep}, which
  * directs clients to the target and lets the source forget the partitions.
  *
- * <p>A large regrouping has a {@code Release} and an {@code Adopt} for each of its {@link Regrouping#parts}.
+ * <p>A large handover step has a {@code Release} and an {@code Adopt} for each of its {@link HandoverStep#parts}.
  *
  * <p>So at most one of the groups accepts appends to a partition at any time, and every acknowledged record is durable
  * on a majority throughout. Between the release and the last step, clients get retriable errors for these partitions.
@@ -46,7 +45,7 @@ import java.util.Optional;
  *
  * @param groups sends requests to the data groups
  */
-public record Regrouper(DataGroups groups) {
+public record HandoverRunner(DataGroups groups) {
 
     /** Requests to data groups. They block, and throw if the outcome is unknown. */
     public interface DataGroups {
@@ -75,32 +74,31 @@ public record Regrouper(DataGroups groups) {
     }
 
     /**
-     * Transfers the state of the partitions, and returns the command that completes the regrouping. The caller must
+     * Transfers the state of the partitions, and returns the command that completes the handover step. The caller must
      * propose it to the metadata group.
      *
-     * @param metadata the metadata image at {@code metadataIndex}, which contains this regrouping
+     * @param metadata the metadata image at {@code metadataIndex}, which contains this handover step
      */
-    public MetadataCommand run(Regrouping regrouping, MetadataImage metadata, long metadataIndex) throws IOException {
-        var source = metadata.control().placed(regrouping.from()).orElseThrow();
+    public MetadataCommand run(HandoverStep step, MetadataImage metadata, long metadataIndex) throws IOException {
+        var source = metadata.control().placed(step.from()).orElseThrow();
         var states = source.isGivenUp()
-                ? recoveredStates(source, regrouping, metadata)
-                : releasedStates(regrouping, metadata, metadataIndex);
+                ? recoveredStates(source, step, metadata)
+                : releasedStates(step, metadata, metadataIndex);
         // A new data group has no feature level yet, and must not continue the partitions at a lower one.
-        groups.command(regrouping.to(), new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
+        groups.command(step.to(), new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
         long index = -1;
         for (var part : states) {
             var adopted = part.stream()
                     .flatMap(state -> metadata.topic(state.topic().id()).stream()
-                            .map(topic -> new DataSnapshot.Topic(
-                                    regrouping.regrouped(topic), metadataIndex, state.partitions())))
+                            .map(topic ->
+                                    new DataSnapshot.Topic(step.handedOver(topic), metadataIndex, state.partitions())))
                     .toList();
-            index = groups.command(regrouping.to(), new DataCommand.Adopt(adopted))
-                    .index();
+            index = groups.command(step.to(), new DataCommand.Adopt(adopted)).index();
         }
-        // The source forgets the partitions after this regrouping, and a restarting node discards logs that no snapshot
+        // The source forgets the partitions after this step, and a restarting node discards logs that no snapshot
         // names.
-        groups.awaitSnapshot(regrouping.to(), index);
-        return new MetadataCommand.EndRegrouping(regrouping);
+        groups.awaitSnapshot(step.to(), index);
+        return new MetadataCommand.EndHandoverStep(step);
     }
 
     /**
@@ -108,46 +106,44 @@ public record Regrouper(DataGroups groups) {
      * missed the handover of a partition to that group, its replica of an older group still has the partition.
      */
     private List<List<DataSnapshot.Topic>> recoveredStates(
-            DataGroupPlacement lost, Regrouping regrouping, MetadataImage metadata) throws IOException {
+            DataGroupPlacement lost, HandoverStep step, MetadataImage metadata) throws IOException {
         // The recovery has left the survivor as the only node in the placement of the lost data group.
         int node = lost.nodes().getFirst();
         var found = DataGroupImage.empty(lost.group()).at(metadata.featureLevel());
-        for (var topic : regrouping.topics(metadata)) {
+        for (var topic : step.topics(metadata)) {
             found = found.with(topic, 0);
         }
-        var missing = new ArrayList<>(
-                regrouping.partitions().stream().filter(found::has).toList());
+        var missing =
+                new ArrayList<>(step.partitions().stream().filter(found::has).toList());
         for (int group = lost.group(); group >= 0 && !missing.isEmpty(); group--) {
             var image = group == lost.group()
                     ? groups.survivorState(group, node)
                     : groups.snapshotState(group, node).orElse(DataGroupImage.empty(group));
             for (var partition : missing.stream().filter(image::has).toList()) {
                 var state = image.partition(partition);
-                boolean marks = metadata.featureLevel() >= FeatureLevel.TRANSACTIONS_IN_DOUBT;
-                found = found.with(
-                        partition, marks ? state.with(state.producers().inDoubt()) : state);
+                found = found.with(partition, state.with(state.producers().inDoubt()));
                 missing.remove(partition);
             }
         }
         var recovered = found;
-        return regrouping.parts().stream()
+        return step.parts().stream()
                 .map(part -> DataSnapshot.partitions(recovered, part))
                 .toList();
     }
 
-    private List<List<DataSnapshot.Topic>> releasedStates(
-            Regrouping regrouping, MetadataImage metadata, long metadataIndex) throws IOException {
-        int source = regrouping.from();
+    private List<List<DataSnapshot.Topic>> releasedStates(HandoverStep step, MetadataImage metadata, long metadataIndex)
+            throws IOException {
+        int source = step.from();
         // The source must have opened all partitions of these topics first. Otherwise it could open one after the
         // release, and append to it.
-        for (var topic : regrouping.topics(metadata)) {
+        for (var topic : step.topics(metadata)) {
             groups.command(source, new DataCommand.PlaceTopic(topic, metadataIndex));
         }
         // This snapshot syncs most of the records while appends continue, so that the one after the release is quick.
         groups.awaitSnapshot(source, -1);
         var states = new ArrayList<List<DataSnapshot.Topic>>();
         long index = -1;
-        for (var part : regrouping.parts()) {
+        for (var part : step.parts()) {
             var reply = groups.command(source, new DataCommand.Release(part));
             states.add(Objects.requireNonNull(reply.released()));
             index = reply.index();

@@ -10,10 +10,10 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.Decision;
+import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
-import io.takhin.daemon.core.metadata.Regrouping;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.CommandReply;
@@ -37,7 +37,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RegrouperTest implements Regrouper.DataGroups {
+class HandoverRunnerTest implements HandoverRunner.DataGroups {
 
     private static final TopicId ORDERS = new TopicId(1, 0);
     private static final List<Integer> NODES = List.of(1, 2, 3, 4);
@@ -60,7 +60,7 @@ class RegrouperTest implements Regrouper.DataGroups {
 
     @Test
     void bothGroupsHaveASnapshotBeforeClientsAreDirectedToTheNextOne() throws IOException {
-        new Regrouper(this).run(start(0), metadata, index);
+        new HandoverRunner(this).run(start(0), metadata, index);
 
         assertEquals(
                 List.of(
@@ -81,20 +81,19 @@ class RegrouperTest implements Regrouper.DataGroups {
             decide(new MetadataCommand.CreateTopic(new TopicId(2, n), "t" + n, 125, 3, Map.of(), 0, null));
         }
         int before = metadata.partitionsIn(1);
-        var regrouping = Regrouping.next(metadata, 0, 1, true);
-        decide(new MetadataCommand.StartRegrouping(regrouping));
+        var step = HandoverStep.next(metadata, 0, 1, true);
+        decide(new MetadataCommand.StartHandoverStep(step));
 
         // When
-        decide(new Regrouper(this).run(regrouping, metadata, index));
+        decide(new HandoverRunner(this).run(step, metadata, index));
 
         // Then
         assertEquals(before + 150, metadata.partitionsIn(1));
-        assertTrue(regrouping.partitions().stream().allMatch(groups[1]::has));
-        assertTrue(regrouping.partitions().stream()
+        assertTrue(step.partitions().stream().allMatch(groups[1]::has));
+        assertTrue(step.partitions().stream()
                 .allMatch(id -> groups[0].partition(id).released()));
         assertEquals(
-                List.of(4, 50, 50, 46),
-                regrouping.parts().stream().map(List::size).toList());
+                List.of(4, 50, 50, 46), step.parts().stream().map(List::size).toList());
         assertEquals(4, Collections.frequency(steps, "Adopt 1"));
         assertEquals(1, Collections.frequency(steps, "snapshot 1"));
     }
@@ -105,28 +104,28 @@ class RegrouperTest implements Regrouper.DataGroups {
         var first = start(0);
         var outdated = metadata;
         long outdatedIndex = index;
-        decide(new Regrouper(this).run(first, metadata, index));
-        decide(new Regrouper(this).run(start(1), metadata, index));
+        decide(new HandoverRunner(this).run(first, metadata, index));
+        decide(new HandoverRunner(this).run(start(1), metadata, index));
         // The first group has not forgotten the partition yet.
         groups[0] = DataGroupImage.empty(0);
 
         // When
-        new Regrouper(this).run(first, outdated, outdatedIndex);
+        new HandoverRunner(this).run(first, outdated, outdatedIndex);
 
         // Then
         assertTrue(groups[1].has(new PartitionId(ORDERS, 1)));
     }
 
     /** Gives up a data group, and returns the step in which the next one takes a partition from it. */
-    private Regrouping replace(int lost, int survivor, int partition) {
+    private HandoverStep replace(int lost, int survivor, int partition) {
         int next = metadata.dataGroups();
         decide(new MetadataCommand.ReplaceGroup(
                 DataGroupPlacement.first(next, List.of(survivor), 3, new DataGroupSeed(List.of(), 99), lost),
                 null,
                 null));
-        var regrouping = new Regrouping(lost, next, List.of(new PartitionId(ORDERS, partition)));
-        decide(new MetadataCommand.StartRegrouping(regrouping));
-        return regrouping;
+        var step = new HandoverStep(lost, next, List.of(new PartitionId(ORDERS, partition)));
+        decide(new MetadataCommand.StartHandoverStep(step));
+        return step;
     }
 
     private void appendToTheFirstGroup(PartitionId partition, ByteBuffer batch) {
@@ -146,7 +145,7 @@ class RegrouperTest implements Regrouper.DataGroups {
                         .buffer());
 
         // When
-        new Regrouper(this).run(replace(0, 1, 0), metadata, index);
+        new HandoverRunner(this).run(replace(0, 1, 0), metadata, index);
 
         // Then
         var producer =
@@ -163,17 +162,17 @@ class RegrouperTest implements Regrouper.DataGroups {
         replace(0, 1, 0);
 
         // When
-        decide(new Regrouper(this).run(replace(2, 2, 0), metadata, index));
+        decide(new HandoverRunner(this).run(replace(2, 2, 0), metadata, index));
 
         // Then
         assertEquals(2, groups[3].partition(partition).endOffset());
         assertEquals(List.of(3, 2, 2, 2), metadata.topic(ORDERS).orElseThrow().groups());
     }
 
-    private Regrouping start(int partition) {
-        var regrouping = new Regrouping(0, 1, List.of(new PartitionId(ORDERS, partition)));
-        decide(new MetadataCommand.StartRegrouping(regrouping));
-        return regrouping;
+    private HandoverStep start(int partition) {
+        var step = new HandoverStep(0, 1, List.of(new PartitionId(ORDERS, partition)));
+        decide(new MetadataCommand.StartHandoverStep(step));
+        return step;
     }
 
     private void decide(MetadataCommand command) {

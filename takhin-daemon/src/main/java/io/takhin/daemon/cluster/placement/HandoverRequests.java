@@ -25,9 +25,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Sends the requests of a {@link Regrouper} to the nodes of data groups. Blocks the caller. */
-record RegroupingRequests(DataGroupLocations locations, RaftGroups groups, RaftGroupIds ids, Peers peers)
-        implements Regrouper.DataGroups {
+/** Sends the requests of a {@link HandoverRunner} to the nodes of data groups. Blocks the caller. */
+record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGroupIds ids, Peers peers)
+        implements HandoverRunner.DataGroups {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(20);

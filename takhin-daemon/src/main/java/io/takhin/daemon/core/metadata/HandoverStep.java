@@ -1,7 +1,6 @@
 package io.takhin.daemon.core.metadata;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -17,15 +16,12 @@ import java.util.stream.Collectors;
  * @param from the number of the source
  * @param to the number of the target
  */
-public record Regrouping(int from, int to, List<PartitionId> partitions) {
+public record HandoverStep(int from, int to, List<PartitionId> partitions) {
 
     /** Maximum number of partitions in one step. They accept no records while they are handed over. */
     public static final int PARTITIONS_MAX = 1000;
 
-    /**
-     * Maximum number of partitions whose state travels in one entry, and so of one topic in a step. It is also the
-     * maximum for a whole step before {@link FeatureLevel#PACKED_PARTITIONS}.
-     */
+    /** Maximum number of partitions whose state travels in one entry, and so of one topic in a step. */
     public static final int PART_MAX = 50;
 
     /**
@@ -34,7 +30,7 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
     private static final int STEPS = 100;
 
     /** Copies the list. */
-    public Regrouping {
+    public HandoverStep {
         partitions = List.copyOf(partitions);
     }
 
@@ -42,11 +38,9 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
      * Chooses the partitions of the next step. With {@code all}, the steps hand over every partition of the source;
      * otherwise they continue until both groups have equally many. The result has no partitions when that is reached.
      */
-    public static Regrouping next(MetadataImage image, int from, int to, boolean all) {
+    public static HandoverStep next(MetadataImage image, int from, int to, boolean all) {
         int left = image.partitionsIn(from);
-        int most = image.featureLevel() >= FeatureLevel.PACKED_PARTITIONS
-                ? Math.clamp(image.partitionCount() / STEPS, PART_MAX, PARTITIONS_MAX)
-                : PART_MAX;
+        int most = Math.clamp(image.partitionCount() / STEPS, PART_MAX, PARTITIONS_MAX);
         int wanted = Math.min(most, all ? left : Math.max(0, left - image.partitionsIn(to)) / 2);
         var next = new ArrayList<PartitionId>();
         // First each topic is divided evenly. Then topics with an odd number of partitions give one more.
@@ -55,12 +49,12 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
                 take(topic, from, to, surplusMin, wanted, next);
             }
         }
-        return new Regrouping(from, to, next);
+        return new HandoverStep(from, to, next);
     }
 
     /** Chooses the next of these partitions that the first group still has; none if it has none of them. */
-    public static Regrouping next(MetadataImage image, int from, int to, List<PartitionId> partitions) {
-        return new Regrouping(
+    public static HandoverStep next(MetadataImage image, int from, int to, List<PartitionId> partitions) {
+        return new HandoverStep(
                 from,
                 to,
                 partitions.stream()
@@ -123,7 +117,7 @@ public record Regrouping(int from, int to, List<PartitionId> partitions) {
     }
 
     /** The topic with the changed partitions in their next group. */
-    public TopicState regrouped(TopicState topic) {
+    public TopicState handedOver(TopicState topic) {
         var groups = new ArrayList<>(topic.groups());
         partitions.stream()
                 .filter(partition -> partition.topicId().equals(topic.id()))

@@ -1,0 +1,78 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.cluster.node.NodeFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The version of all formats in a data directory, including its Raft log in {@code raft.dir}. It is stored in
+ * {@code format.json} before any data, so data without that file has format 0.
+ */
+public final class DirectoryFormat {
+
+    /** The only format that this build reads. Raise it with every change that has no migration and no feature level. */
+    static final int VERSION = 1;
+
+    static final String FILE = "format.json";
+
+    /** The files and directories that show that a node has used a directory. */
+    private static final List<String> DATA =
+            List.of("node.json", "meta", "logs", "raft", "restore.json", "removed.json", "tls/node.pem");
+
+    private record Content(int version) {}
+
+    private DirectoryFormat() {}
+
+    /**
+     * Checks that a directory has no data in another format. Writes nothing, and needs no lock.
+     *
+     * @throws TakhinException with REFUSED if it has
+     */
+    static void require(Path directory) throws IOException {
+        // In this order, because another process may be writing the version and then the first data.
+        boolean used = hasData(directory);
+        int found = version(directory);
+        if (found > VERSION || (found < VERSION && used)) {
+            throw TakhinException.of(
+                    ErrorCode.REFUSED,
+                    "data directory " + directory + " was written by " + (found > VERSION ? "a newer" : "an earlier")
+                            + " build of takhin (format " + found + ", expected " + VERSION
+                            + "): use that build, or an empty directory");
+        }
+    }
+
+    /** Stores this build's version in a directory that has passed {@link #require}. Durable on return. */
+    public static void mark(Path directory) throws IOException {
+        if (version(directory) != VERSION) {
+            DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(new Content(VERSION)));
+        }
+    }
+
+    private static int version(Path directory) throws IOException {
+        var file = directory.resolve(FILE);
+        return Files.exists(file) ? NodeFiles.read(file, Content.class).version() : 0;
+    }
+
+    private static boolean hasData(Path directory) throws IOException {
+        for (var name : DATA) {
+            var path = directory.resolve(name);
+            if (Files.isDirectory(path) ? !isEmpty(path) : Files.exists(path)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** An operator may have prepared a directory, for instance as a mount point. */
+    private static boolean isEmpty(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
+            return entries.allMatch(DataDirectory::isPermanent);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.takhin.daemon.app;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.takhin.common.config.ConfigLoader;
+import io.takhin.common.config.ConfigSources;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DirectoryFormatTest {
+
+    private static final FileTime LONG_AGO = FileTime.fromMillis(0);
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node.json", "meta/commands/0.log", "logs/id/t-0/0.log", "removed.json", "tls/node.pem"})
+    void refusesDataWithoutAVersion(String file) throws IOException {
+        // Given
+        write("data/lock", "1");
+        write("data/" + file, "old");
+
+        // Then
+        assertRefusedAndUntouched("an earlier", 0);
+    }
+
+    @Test
+    void leavesASeparateRaftLogUntouched() throws IOException {
+        // Given
+        write("volume/raft/group/log", "old");
+        Files.createSymbolicLink(Files.createDirectory(data()).resolve("raft"), directory.resolve("volume/raft"));
+
+        // Then
+        assertRefusedAndUntouched("an earlier", 0);
+    }
+
+    @Test
+    void refusesANewerFormat() throws IOException {
+        // Given
+        write("data/format.json", "{\"version\":99}");
+
+        // Then
+        assertRefusedAndUntouched("a newer", 99);
+    }
+
+    @Test
+    void acceptsADirectoryWithoutDataAndLaterItsOwnData() throws IOException {
+        // Given
+        write("data/lock", "1");
+        Files.createDirectories(data().resolve("logs/lost+found"));
+
+        // When
+        DataDirectory.take(data()).close();
+        write("data/node.json", "new");
+
+        // Then
+        assertDoesNotThrow(() -> DirectoryFormat.require(data()));
+    }
+
+    private void assertRefusedAndUntouched(String build, int version) throws IOException {
+        for (var path : tree()) {
+            Files.setLastModifiedTime(path, LONG_AGO);
+        }
+        commands().forEach((name, command) -> {
+            var refused = assertThrows(TakhinException.class, command, name).error();
+            assertEquals(ErrorCode.REFUSED, refused.code(), name);
+            assertEquals(
+                    "data directory " + data() + " was written by " + build + " build of takhin (format " + version
+                            + ", expected " + DirectoryFormat.VERSION + "): use that build, or an empty directory",
+                    refused.message(),
+                    name);
+        });
+        for (var path : tree()) {
+            assertEquals(LONG_AGO, Files.getLastModifiedTime(path), path::toString);
+        }
+    }
+
+    private Map<String, Executable> commands() {
+        var flags = Map.of("--id", "1", "--data-dir", data().toString());
+        var configuration = ConfigLoader.load(new ConfigSources(null, false, flags, Map.of()))
+                .configuration();
+        return Map.of(
+                "serve",
+                        () -> Daemon.start(configuration, "test", new RecentLog(new JsonLineEncoder()))
+                                .close(),
+                "init", () -> init(flags, DirectoryInit.Topics.REFUSE),
+                "init --convert", () -> init(flags, DirectoryInit.Topics.CONVERT),
+                "recover inspect", () -> DirectoryRecovery.inspect(List.of(data())),
+                "recover force", () -> DirectoryRecovery.force(data(), false),
+                "recover rejoin", () -> DirectoryRecovery.rejoin(data(), true, false),
+                "server reset", () -> DirectoryReset.reset(data(), true, false),
+                "backup restore", () -> DirectoryRestore.requireEmpty(data()));
+    }
+
+    private static void init(Map<String, String> flags, DirectoryInit.Topics topics) throws IOException {
+        DirectoryInit.prepare(Optional.empty(), flags, Map.of(), Optional.empty(), topics, false);
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    private List<Path> tree() throws IOException {
+        try (var paths = Files.walk(directory)) {
+            return paths.toList();
+        }
+    }
+
+    private void write(String name, String content) throws IOException {
+        var file = directory.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, content);
+    }
+}
