@@ -41,6 +41,7 @@ sealed interface Condition {
             "listener-mismatch",
             "link-down",
             "state-large",
+            "producers-delayed",
             "oidc-failing",
             "resources-low",
             "backup-failing",

@@ -59,7 +59,7 @@ public final class Rejections {
                 message.endsWith("restart the node")
                         ? AdminError.of(ErrorCode.STORAGE, message)
                         : AdminError.of(ErrorCode.STORAGE, message).withHint("check the daemon's log and the disk");
-            case OVERLOADED -> AdminError.of(ErrorCode.OVERLOADED, message);
+            case OVERLOADED, TOO_MANY_PRODUCERS -> AdminError.of(ErrorCode.OVERLOADED, message);
             case INTERNAL ->
                 AdminError.of(ErrorCode.INTERNAL, message).withHint("see the reason in the log of any node");
         };

@@ -130,7 +130,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         }
         var producers = new HashMap<PartitionId, Producers>();
         ProducerSnapshot.in(data)
-                .recover(store, configuration.storage().producerIdExpiry(), System.currentTimeMillis())
+                .recover(store, System.currentTimeMillis())
                 .forEach((partition, state) -> producers.put(partition, state.producers()));
         return producers;
     }

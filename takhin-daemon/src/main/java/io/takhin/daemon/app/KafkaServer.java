@@ -301,10 +301,10 @@ final class KafkaServer implements AutoCloseable {
                 new SourceTokens(System::nanoTime),
                 DecompressedSize::exceeds,
                 both.settler()::settle));
-        return checks(backend, nodes, core, both);
+        return checks(backend, nodes, both);
     }
 
-    private List<ProbeCheck> checks(Backend backend, NodeRequests nodes, KafkaHandlers core, Coordinators both) {
+    private List<ProbeCheck> checks(Backend backend, NodeRequests nodes, Coordinators both) {
         var checks = new ArrayList<ProbeCheck>();
         configuration.kafka().allListeners().forEach((name, listener) -> {
             int port = listeners.port(name);
@@ -320,7 +320,6 @@ final class KafkaServer implements AutoCloseable {
         });
         checks.add(ProbeCheck.of("connections", listeners::refusal));
         checks.add(ProbeCheck.of("certificate-files", certificates::problem));
-        checks.add(ProbeCheck.of("producers", () -> core.stuckProducers().problem(System.nanoTime())));
         checks.add(ProbeCheck.of("share-sessions", both.shareFetching()::refusal));
         var transactions = both.transactions().topic();
         checks.add(new ProbeCheck(

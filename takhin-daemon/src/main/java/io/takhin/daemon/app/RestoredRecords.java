@@ -8,13 +8,13 @@ import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.MirroredBatches;
+import io.takhin.daemon.core.replica.ProducerRebuild;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.kafka.txn.RestoredTransactions;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.KafkaReplicaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -30,8 +30,8 @@ final class RestoredRecords {
     private final Replicas replicas;
     private final KafkaReplicaStore store;
     private final RestoredTransactions transactions = new RestoredTransactions();
-    private final Map<PartitionId, Producers> producers = new HashMap<>();
     private final long nowMs = System.currentTimeMillis();
+    private final ProducerRebuild producers = new ProducerRebuild(ProducerRebuild.BYTES_MAX, nowMs);
     private long nextProducerId;
     private long term;
 
@@ -51,7 +51,7 @@ final class RestoredRecords {
 
     /** The producers of each partition. */
     Map<PartitionId, Producers> producers() {
-        return Map.copyOf(producers);
+        return producers.result();
     }
 
     /** The first producer id that no record has. */
@@ -155,10 +155,7 @@ final class RestoredRecords {
         if (header.producerId() < PRODUCER_ID_MAX) {
             nextProducerId = Math.max(nextProducerId, header.producerId() + 1);
         }
-        producers.compute(
-                partition,
-                (_, known) -> (known == null ? Producers.NONE : known)
-                        .with(header, batches.getLong(header.position()), nowMs));
+        producers.add(partition, header, batches.getLong(header.position()));
     }
 
     /** Appends a batch that the saved cluster did not have. */

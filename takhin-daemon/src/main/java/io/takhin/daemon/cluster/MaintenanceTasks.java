@@ -8,7 +8,9 @@ import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.ProducerExpiry;
 import io.takhin.daemon.file.FreeSpaceGuard;
+import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.RetentionLimit;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -102,7 +105,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                         .forEach(group -> group.states().snapshot()));
         scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
         scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);
-        every(Duration.ofMillis(500), "evict producers", this::evict);
+        every(ProducerMemory.CHECK_INTERVAL, "free memory of producers", this::freeProducerMemory);
     }
 
     /** Starts no more tasks; those that run continue. */
@@ -170,25 +173,24 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     }
 
     private void forget(DataGroupMember group) {
-        groups.producers()
-                .expired(group.machine().image(), options.tuning().producerExpiry(), clock.millis())
+        ProducerExpiry.expired(group.machine().image(), options.tuning().producerExpiry(), clock.millis())
                 .ifPresent(command -> propose(group, command));
     }
 
     /** Waits for each command, so that the next run sees its effect. One that fails is proposed again then. */
-    private void evict() {
-        if (groups.data().stream().anyMatch(RaftReplica::leads)) {
-            groups.producers()
-                    .eviction()
-                    .ifPresent(command -> onEachLed(group -> {
-                        var image = group.machine().image();
-                        if (image.partitions()
-                                .anyMatch(id -> image.producers(id).anySilentSince(command.shortenBeforeMs()))) {
-                            var _ = group.client()
-                                    .command(DataGroup.toBytes(command), TIMEOUT)
-                                    .join();
-                        }
-                    }));
+    private void freeProducerMemory() {
+        var memory = groups.producers();
+        for (var relief : memory.relief(clock.millis())) {
+            for (var group : groups.data()) {
+                var command = group.leads()
+                        ? Optional.of(relief)
+                        : memory.asFollower(group.machine().image(), relief);
+                if (command.isPresent()) {
+                    var _ = group.client()
+                            .command(DataGroup.toBytes(command.get()), TIMEOUT)
+                            .join();
+                }
+            }
         }
     }
 

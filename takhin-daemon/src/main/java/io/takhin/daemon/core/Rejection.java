@@ -76,6 +76,8 @@ public record Rejection(Reason reason, String message, List<InvalidRecord> inval
         PRODUCER_FENCED,
         /** The producer id is unknown or expired (KIP-360). */
         UNKNOWN_PRODUCER,
+        /** There is no memory for another producer yet; the request can be retried. */
+        TOO_MANY_PRODUCERS,
         /** A transactional batch outside an open transaction, or vice versa (KIP-98, KIP-890). */
         INVALID_TXN_STATE,
         /** The offset is before the first record or after the end. */

@@ -41,7 +41,7 @@ final class AppendWorkers {
             FlushMode flushing) {
         this.partitions = partitions;
         this.space = space;
-        this.memory = new ProducerMemory(ports.producerState(), this::images);
+        this.memory = new ProducerMemory(ports.producerState(), this::images, System::nanoTime);
         this.snapshots = new SnapshotWriter(ports, this::images);
         this.queued = new BytePool("append-queue", settings.queues().appendBytesMax());
         for (int number = 0; number < settings.appendWorkers(); number++) {

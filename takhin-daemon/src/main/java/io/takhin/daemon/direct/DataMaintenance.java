@@ -1,6 +1,8 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.ProducerExpiry;
+import io.takhin.daemon.memory.ProducerMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -41,9 +43,9 @@ final class DataMaintenance {
         workers.snapshots().write();
         every(CHECK_INTERVAL, "follow the metadata", this::followMetadata);
         every(
-                CHECK_INTERVAL,
-                "evict producers",
-                () -> workers.memory().eviction().ifPresent(workers::apply));
+                ProducerMemory.CHECK_INTERVAL,
+                "free memory of producers",
+                () -> workers.memory().relief(ports.clock().millis()).forEach(workers::apply));
         every(settings.expiry().checkInterval(), "retention", this::retain);
         every(settings.expiry().checkInterval(), "forget producers", this::forget);
         every(RESUME_INTERVAL, "resume partitions", workers::resumeSuspended);
@@ -91,15 +93,10 @@ final class DataMaintenance {
     }
 
     private void forget() {
+        long nowMs = ports.clock().millis();
+        var expiry = settings.expiry().producers();
         workers.images().stream()
-                .flatMap(image ->
-                        workers
-                                .memory()
-                                .expired(
-                                        image,
-                                        settings.expiry().producers(),
-                                        ports.clock().millis())
-                                .stream())
+                .flatMap(image -> ProducerExpiry.expired(image, expiry, nowMs).stream())
                 .findFirst()
                 .ifPresent(workers::apply);
     }

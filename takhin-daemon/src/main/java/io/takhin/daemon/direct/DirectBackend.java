@@ -129,10 +129,7 @@ public final class DirectBackend implements Backend {
 
     private void recoverProducers() {
         ports.producers()
-                .recover(
-                        ports.logs(),
-                        settings.expiry().producers(),
-                        ports.clock().millis())
+                .recover(ports.logs(), ports.clock().millis())
                 .forEach((id, state) ->
                         threads.workers.restore(partitions.find(id).orElseThrow(), state));
     }

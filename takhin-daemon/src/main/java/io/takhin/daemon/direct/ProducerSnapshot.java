@@ -10,9 +10,9 @@ import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.ProducerRebuild;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.port.log.Isolation;
-import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -23,13 +23,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>u32 CRC32C of the rest | JSON: {"version": 1, "workers": [a {@link DataSnapshot} for each append worker]}</pre>
  *
- * <p>The file is disposable. Without it, all batches whose timestamps are more recent than the expiry of producers are
- * replayed. Thread-safe, but only one thread may write at a time.
+ * <p>The file is disposable. Without it, {@link ProducerRebuild} gets all batches of the logs. Thread-safe, but only
+ * one thread may write at a time.
  *
  * @param file the file in the data directory
  */
@@ -91,39 +91,43 @@ public record ProducerSnapshot(Path file) {
     /**
      * Recovers the state of all partitions that have had records. The high watermarks of their logs must be at the end.
      *
-     * @param expiry how long idle producers are remembered
      * @param nowMs the time that replayed producers were last seen, in ms since the epoch
      */
-    public Map<PartitionId, PartitionState> recover(ReplicaStore logs, Duration expiry, long nowMs) {
+    public Map<PartitionId, PartitionState> recover(ReplicaStore logs, long nowMs) {
         var saved = read();
+        var rebuild = new ProducerRebuild(ProducerRebuild.BYTES_MAX, nowMs);
+        var producers = new ConcurrentHashMap<PartitionId, Producers>();
         var states = new ConcurrentHashMap<PartitionId, PartitionState>();
         logs.forEach(logs.partitions(), id -> {
             var log = logs.replica(id).orElseThrow();
             if (log.endOffset() == 0) {
                 return;
             }
-            Producers producers;
+            var known = saved.map(all -> all.getOrDefault(id, PartitionState.EMPTY))
+                    .filter(state -> state.endOffset() >= log.startOffset() && state.endOffset() <= log.endOffset());
             try {
-                var known = saved.map(all -> all.getOrDefault(id, PartitionState.EMPTY))
-                        .filter(state ->
-                                state.endOffset() >= log.startOffset() && state.endOffset() <= log.endOffset());
-                long from = saved.isPresent()
-                        ? known.map(PartitionState::endOffset).orElse(log.startOffset())
-                        : log.offsetAt(new OffsetQuery.AtTime(nowMs - expiry.toMillis()))
-                                .offset();
-                producers = from < 0
-                        ? Producers.NONE
-                        : replay(log, from, known.orElse(PartitionState.EMPTY).producers(), nowMs);
+                if (known.isPresent()) {
+                    producers.put(id, known.get().producers());
+                    replay(
+                            log,
+                            known.get().endOffset(),
+                            (batch, offset) ->
+                                    producers.computeIfPresent(id, (_, all) -> all.with(batch, offset, nowMs)));
+                } else {
+                    replay(log, log.startOffset(), (batch, offset) -> rebuild.add(id, batch, offset));
+                }
             } catch (IOException e) {
                 // An outdated state would refuse the next batches. Unknown producers continue with any sequence number.
-                producers = Producers.NONE;
+                producers.put(id, Producers.NONE);
                 LOG.atError()
                         .addKeyValue("partition", id)
                         .setCause(e)
                         .log("Could not read the producers of a partition; retried batches may be written twice");
             }
-            states.put(id, new PartitionState(log.startOffset(), log.endOffset(), producers));
+            states.put(id, new PartitionState(log.startOffset(), log.endOffset(), Producers.NONE));
         });
+        rebuild.result().forEach(producers::putIfAbsent);
+        states.replaceAll((id, state) -> state.with(producers.getOrDefault(id, Producers.NONE)));
         return states;
     }
 
@@ -157,8 +161,8 @@ public record ProducerSnapshot(Path file) {
         }
     }
 
-    private static Producers replay(ReplicaLog log, long from, Producers known, long nowMs) throws IOException {
-        var producers = known;
+    /** Passes the header and the base offset of each batch from an offset on to a consumer. */
+    private static void replay(ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches) throws IOException {
         for (long next = from; next < log.endOffset(); ) {
             var outcome = log.read(new ReadRequest(next, READ_BYTES, true, Isolation.READ_UNCOMMITTED));
             if (!(outcome instanceof Outcome.Done<ReadResult>(var result))) {
@@ -172,10 +176,9 @@ public record ProducerSnapshot(Path file) {
             }
             for (var header : BatchHeader.readAll(bytes)) {
                 long base = bytes.getLong(header.position());
-                producers = producers.with(header, base, nowMs);
+                batches.accept(header, base);
                 next = base + header.lastOffsetDelta() + 1;
             }
         }
-        return producers;
     }
 }

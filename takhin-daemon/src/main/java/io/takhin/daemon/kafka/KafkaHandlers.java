@@ -25,7 +25,6 @@ import io.takhin.daemon.kafka.produce.InitProducerIdHandler;
 import io.takhin.daemon.kafka.produce.OvertakingBatches;
 import io.takhin.daemon.kafka.produce.ProduceHandler;
 import io.takhin.daemon.kafka.produce.ProducerIds;
-import io.takhin.daemon.kafka.produce.StuckProducers;
 import io.takhin.daemon.kafka.produce.TransactionalProducers;
 import io.takhin.daemon.kafka.topic.CreateTopicsHandler;
 import io.takhin.daemon.kafka.topic.PartitionBudget;
@@ -47,7 +46,6 @@ public final class KafkaHandlers implements AutoCloseable {
     private final CreateTopicsHandler createTopics;
     private final FetchHandler fetch;
     private final VoterChanges voters;
-    private final StuckProducers stuckProducers = new StuckProducers();
 
     /**
      * Creates the handlers.
@@ -102,7 +100,7 @@ public final class KafkaHandlers implements AutoCloseable {
                 new SimpleHandler<>(ApiKeys.ELECT_LEADERS, cluster::electLeaders),
                 new SimpleHandler<>(ApiKeys.LIST_PARTITION_REASSIGNMENTS, reassignments::list),
                 new SimpleHandler<>(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, reassignments::alter),
-                new ProduceHandler(backend, appends, stuckProducers, new OvertakingBatches()),
+                new ProduceHandler(backend, appends, new OvertakingBatches()),
                 new SimpleHandler<>(
                         ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds, transactional)::handle),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(backend)::handle),
@@ -121,11 +119,6 @@ public final class KafkaHandlers implements AutoCloseable {
     /** The handlers, for the registry. */
     public List<ApiHandler<?>> handlers() {
         return handlers;
-    }
-
-    /** The evicted producers that keep sending a refused batch. */
-    public StuckProducers stuckProducers() {
-        return stuckProducers;
     }
 
     /** The handler of CreateTopics, for other APIs that create topics. */

@@ -3,7 +3,10 @@ package io.takhin.daemon.memory;
 import io.takhin.common.net.BytePool;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -19,7 +22,7 @@ public final class MemoryBudget {
     private final long heapBytes;
     private final BytePool largeBatches;
     private final List<Supplier<BytePool.Usage>> pools = new CopyOnWriteArrayList<>();
-    private final List<StateLimit> limits = new CopyOnWriteArrayList<>();
+    private final Map<MemoryShare, StateLimit> limits = new ConcurrentSkipListMap<>();
     private final Set<MemoryShare> taken = EnumSet.noneOf(MemoryShare.class);
 
     public MemoryBudget(long heapBytes) {
@@ -62,13 +65,22 @@ public final class MemoryBudget {
     public StateLimit limit(MemoryShare share) {
         var limit = new StateLimit(share.poolName(), grant(share, Long.MAX_VALUE));
         pools.add(limit::usage);
-        limits.add(limit);
+        limits.put(share, limit);
         return limit;
     }
 
     /** Warnings about long-lived state that has nearly reached its limit. */
     public List<String> warnings() {
-        return limits.stream().flatMap(limit -> limit.warning().stream()).toList();
+        return limits.values().stream()
+                .flatMap(limit -> limit.warning().stream())
+                .toList();
+    }
+
+    /** The reason for the health while new producers are delayed. */
+    public Optional<String> delayedProducers() {
+        return Optional.ofNullable(limits.get(MemoryShare.PRODUCER_STATE))
+                .filter(StateLimit::isFull)
+                .map(_ -> ProducerMemory.DELAYED);
     }
 
     /** The state of each pool, in order of creation. */

@@ -5,79 +5,111 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.core.replica.ProducerEviction;
+import io.takhin.daemon.core.replica.ProducerExpiry;
+import io.takhin.daemon.core.replica.Producers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Limits the memory for the producers that the data groups of a node remember. Every replica remembers the same ones,
- * so a leader proposes their eviction, and committed entries are always applied. Thread-safe.
- *
- * <p>Eviction keeps the usage below the level at which the health warns. Producers are refused only if eviction fails,
- * and then only by partitions that have many.
+ * so memory is freed by commands, and committed entries are always applied. If {@link ProducerExpiry} does not let
+ * enough producers be forgotten, new ones are refused with a retriable error before they are proposed. Thread-safe.
  */
 public final class ProducerMemory {
-    /** From this usage on, idle producers are evicted. */
-    private static final int EVICT_PERCENT = 65;
 
-    /** The usage after an eviction. */
+    /** How often the callers of {@link #relief} check the usage. */
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+    /** What clients and the health report while the memory is full. */
+    public static final String DELAYED = "new producers are delayed because those of the last "
+            + ProducerExpiry.IDLE_MIN.toMinutes()
+            + " minutes fill the memory; reuse producers, or give all nodes a larger heap (-Xmx in TAKHIN_JAVA_OPTS)";
+
+    /** From this usage on, idle producers are forgotten early. It is below the level at which the health warns. */
+    private static final int PRESSURE_PERCENT = 65;
+
+    /** The usage after that, if enough producers are idle. */
     private static final int TARGET_PERCENT = 60;
 
-    /** A partition accepts new producers up to this size whatever the others use. */
-    private static final int PARTITION_BYTES_MIN = 1 << 10;
+    /** A command copies the state of all producers, so it must affect at least this much of the limit. */
+    private static final int WORTHWHILE_PERCENT = 1;
+
+    /** Kafka remembers the offsets of this many batches of a producer. */
+    private static final int BATCHES_IN_KAFKA = 5;
 
     private final StateLimit limit;
     private final Supplier<List<DataGroupImage>> groups;
+    private final LongSupplier nanos;
+    private final ProducerAdmission admission;
 
-    /** Counts the producers in the newest images of the node's data groups. */
-    public ProducerMemory(StateLimit limit, Supplier<List<DataGroupImage>> groups) {
+    /** Counts the producers in the newest images of the node's data groups; {@code nanos} is the monotonic time. */
+    public ProducerMemory(StateLimit limit, Supplier<List<DataGroupImage>> groups, LongSupplier nanos) {
         this.limit = limit;
         this.groups = groups;
+        this.nanos = nanos;
+        this.admission = new ProducerAdmission(nanos.getAsLong());
         limit.count(this::usedBytes, () -> 1);
     }
 
     private long usedBytes() {
-        return groups.get().stream().mapToLong(DataGroupImage::producerBytes).sum();
+        long packed =
+                groups.get().stream().mapToLong(DataGroupImage::producerBytes).sum();
+        // The tree and the headers of the pages take about an eighth more.
+        return packed + packed / 8;
+    }
+
+    private long percent(int percent) {
+        return limit.bytesMax() * percent / 100;
     }
 
     /**
-     * The command for the data groups that this node leads if producers must be evicted now. Reads all producers then.
-     */
-    public Optional<DataCommand.EvictProducers> eviction() {
-        long used = usedBytes();
-        return used <= limit.bytesMax() / 100 * EVICT_PERCENT
-                ? Optional.empty()
-                : ProducerEviction.plan(groups.get(), used - limit.bytesMax() / 100 * TARGET_PERCENT);
-    }
-
-    /** Why a client's batches can't be proposed: they have a new producer, and there is no memory for it. */
-    public Optional<Rejection> refusal(DataGroupImage group, PartitionId partition, ByteBuffer batches) {
-        if (group.producerBytes(partition) < PARTITION_BYTES_MIN || limit.allows(0, false)) {
-            return Optional.empty();
-        }
-        var known = group.producers(partition).byId();
-        if (BatchHeader.readAll(batches).stream()
-                .allMatch(batch -> !batch.idempotent() || known.containsKey(batch.producerId()))) {
-            return Optional.empty();
-        }
-        limit.refused("a new producer");
-        return Optional.of(new Rejection(
-                Rejection.Reason.POLICY_VIOLATION,
-                "the partitions remember too many producers that can't be evicted; use fewer, or try again later"));
-    }
-
-    /**
-     * The command that makes a data group forget its expired producers; empty if it has none.
+     * The commands that free memory in the data groups that this node leads; none without memory pressure.
      *
      * @param nowMs the time, in ms since the epoch
      */
-    public Optional<DataCommand.ForgetProducers> expired(DataGroupImage group, Duration expiry, long nowMs) {
-        long before = nowMs - expiry.toMillis();
-        return group.partitions().anyMatch(id -> group.producers(id).anySilentSince(before))
-                ? Optional.of(new DataCommand.ForgetProducers(before))
+    public List<DataCommand> relief(long nowMs) {
+        var commands = new ArrayList<DataCommand>();
+        long used = usedBytes();
+        if (used > percent(PRESSURE_PERCENT)) {
+            ProducerExpiry.oldest(groups.get(), used - percent(TARGET_PERCENT), percent(WORTHWHILE_PERCENT), nowMs)
+                    .ifPresent(commands::add);
+        }
+        if (limit.isFull()) {
+            // Remembered producers are never refused, so only this bounds their growth.
+            int batchesMax = used > limit.bytesMax() ? 1 : BATCHES_IN_KAFKA;
+            ProducerExpiry.shrink(groups.get(), batchesMax, percent(WORTHWHILE_PERCENT), nowMs)
+                    .ifPresent(commands::add);
+        }
+        return commands;
+    }
+
+    /**
+     * What this node proposes instead of a command of {@link #relief} to a data group that it follows. The leader has
+     * other data groups or another heap, and may not be short of memory. If it is, it acts first.
+     */
+    public Optional<DataCommand> asFollower(DataGroupImage group, DataCommand relief) {
+        return limit.isLarge() && relief instanceof DataCommand.ForgetProducers forget
+                ? ProducerExpiry.ofFollower(group, forget).map(DataCommand.class::cast)
                 : Optional.empty();
+    }
+
+    /** Why a client's batches can't be proposed yet. Callers must pass those of a connection in their order. */
+    public Optional<Rejection> refusal(DataGroupImage group, PartitionId partition, ByteBuffer batches) {
+        var known = group.producers(partition).byId();
+        for (var batch : BatchHeader.readAll(batches)) {
+            if (batch.idempotent() && !known.containsKey(batch.producerId())) {
+                boolean hasRoom = known.packedBytes() < Producers.FEW_BYTES || !limit.isFull();
+                if (!admission.admits(partition, batch, hasRoom, nanos.getAsLong())) {
+                    limit.refused("a new producer");
+                    return Optional.of(new Rejection(Rejection.Reason.TOO_MANY_PRODUCERS, DELAYED));
+                }
+            }
+        }
+        return Optional.empty();
     }
 }

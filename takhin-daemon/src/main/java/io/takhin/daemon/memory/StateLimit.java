@@ -95,6 +95,11 @@ public final class StateLimit {
         return usedBytes.getAsLong() + bytes <= (isNew ? max / PERCENT * NEW_PERCENT : max);
     }
 
+    /** Whether no new owner fits. */
+    boolean isFull() {
+        return !allows(0, true);
+    }
+
     /** Whether a new owner that {@link #allows} refuses fits the reserve for clients that have created few. */
     public boolean allowsFromReserve(long bytes) {
         return usedBytes.getAsLong() + bytes <= bytesMax() / PERCENT * RESERVE_PERCENT;
@@ -123,15 +128,9 @@ public final class StateLimit {
     }
 
     /**
-     * How long unused state is kept now. Kinds that clients can do without expire early once half of the limit is used.
-     */
-    public Duration expiry(Duration usual) {
-        return isHalfUsed() && usual.compareTo(EARLY_EXPIRY) > 0 ? EARLY_EXPIRY : usual;
-    }
-
-    /**
-     * Like {@link #expiry}, but the time falls further as the usage nears the level at which new owners are refused. So
-     * the longest idle ones go first, and new ones are refused only if all were active within the last five minutes.
+     * How long unused state is kept now. It expires early once half of the limit is used, and the time falls further as
+     * the usage nears the level at which new owners are refused. So the longest idle ones go first, and new ones are
+     * refused only if all were active within the last five minutes.
      */
     public Duration slidingExpiry(Duration usual) {
         double percent = (double) usedBytes.getAsLong() * PERCENT / Math.max(1, bytesMax());

@@ -62,7 +62,7 @@ class RejectionsTest {
         for (var reason : Rejection.Reason.values()) {
             boolean retryable = Rejections.error(new Rejection(reason, "")).retryable();
             boolean passes = switch (reason) {
-                case NOT_LEADER, NOT_READY, OVERLOADED -> true;
+                case NOT_LEADER, NOT_READY, OVERLOADED, TOO_MANY_PRODUCERS -> true;
                 default -> false;
             };
             assertTrue(retryable == passes, () -> reason + " retryable: " + retryable);

@@ -78,7 +78,7 @@ class ConversionIT {
     void aStandaloneNodeKeepsTheRecordsAndProducersOfThePreviousRelease() throws Exception {
         // Given
         var data = directory.resolve("data");
-        var retried = Records.idempotentAt(System.currentTimeMillis(), 77_000, 3, 0, "sent twice");
+        var retried = Records.idempotent(77_000, 3, 0, "sent twice");
         Seen before;
         long offset;
         try (var daemon = ServeProcess.start(PreviousRelease.serve(), data, Map.of(), "-o", "json")) {
@@ -104,8 +104,8 @@ class ConversionIT {
     @Test
     void keepsAllThatANodeHadWhereverTheConversionIsKilled() throws Exception {
         var data = directory.resolve("data");
-        var retried = Records.idempotentAt(System.currentTimeMillis(), 77_000, 3, 0, "sent twice");
-        var next = Records.idempotentAt(System.currentTimeMillis(), 77_000, 3, 1, "the next");
+        var retried = Records.idempotent(77_000, 3, 0, "sent twice");
+        var next = Records.idempotent(77_000, 3, 1, "the next");
         var raft = "127.0.0.1:" + FreePorts.next();
         Seen before;
         long offset;

@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.ProducerExpiry;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The producers and the retention of a standalone node, also across restarts. */
@@ -55,6 +54,7 @@ class StandaloneProducersTest {
     private final AtomicLong retentionLimit = new AtomicLong(Long.MAX_VALUE);
     private DirectSettings.Expiry expiry = DirectSettings.Expiry.DEFAULT;
     private long producerBytes = 1 << 30;
+    private Duration clockAhead = Duration.ZERO;
     private Path data;
     private DirectBackend backend;
 
@@ -72,7 +72,7 @@ class StandaloneProducersTest {
                         real.commands(),
                         real.disk(),
                         faults,
-                        real.clock(),
+                        Clock.offset(real.clock(), clockAhead),
                         real.capacity(),
                         real.producers(),
                         new StateLimit("producer-state", producerBytes),
@@ -108,10 +108,9 @@ class StandaloneProducersTest {
                 .partition(1);
     }
 
+    /** The timestamp is decades old, which must not matter. */
     private CompletableFuture<Outcome<Appended>> append(PartitionId partition, long producer, int epoch, int sequence) {
-        return backend.append(
-                partition,
-                Records.durable(Records.idempotentAt(System.currentTimeMillis(), producer, epoch, sequence, "v")));
+        return backend.append(partition, Records.durable(Records.idempotentAt(1000, producer, epoch, sequence, "v")));
     }
 
     @ParameterizedTest
@@ -180,44 +179,29 @@ class StandaloneProducersTest {
     }
 
     @Test
-    void evictsIdleProducersWhenTheyTakeTooMuchMemory() throws Exception {
+    void delaysNewProducersUntilOthersHaveBeenIdleForFifteenMinutes() throws Exception {
         // Given
-        producerBytes = 400;
+        producerBytes = 2000;
         start("data");
         var partition = create(Map.of());
-
-        // When they use more than the limit, but less than every partition may
-        int count = 40;
-        for (int id = 0; id < count; id++) {
-            done(append(partition, id * 1_000_000_007L, 0, 1_000_000));
+        int delayed = 0;
+        while (delayed < 1000 && append(partition, delayed, 0, 0).get() instanceof Outcome.Done<Appended>) {
+            delayed++;
         }
-
-        // Then
-        await("producers are evicted", () -> done(backend.producers(partition)).size() < count);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"CreateTime, producer", "LogAppendTime, producer", "LogAppendTime, gzip"})
-    void anEvictedProducerContinuesButItsRetryIsRefused(String timestamps, String compression) throws Exception {
-        // Given two producers and memory for none
-        producerBytes = 1;
-        start("data");
-        var partition = create(Map.of("message.timestamp.type", timestamps, "compression.type", compression));
-        done(backend.append(partition, Records.durable(Records.idempotentAt(1000, 7, 0, 0, "v"))));
-        done(backend.append(partition, Records.durable(Records.idempotentAt(2000, 8, 0, 5, "v"))));
-        await("producers are evicted", () -> done(backend.producers(partition)).isEmpty());
+        var refusal = refused(append(partition, delayed, 0, 0));
+        done(append(partition, 1, 0, 1));
 
         // When
-        var retry = backend.append(partition, Records.durable(Records.idempotentAt(2000, 8, 0, 5, "v")));
-        var marked =
-                Records.idempotentAt(2500, 8, 0, 5, "v").putInt(BatchFormat.LEADER_EPOCH, BatchHeader.REBUILT_ON_RETRY);
-        var rebuilt = backend.append(partition, Records.durable(marked));
-        var next = backend.append(partition, Records.durable(Records.idempotentAt(3000, 7, 0, 1, "v")));
+        clockAhead = ProducerExpiry.IDLE_MIN;
+        restart(Restart.CLEAN);
 
         // Then
-        assertEquals(Reason.UNKNOWN_PRODUCER, refused(retry));
-        assertEquals(Reason.UNKNOWN_PRODUCER, refused(rebuilt));
-        assertEquals(2, done(next).baseOffset());
+        assertEquals(Reason.TOO_MANY_PRODUCERS, refusal);
+        await(
+                "the oldest producer is forgotten",
+                () -> done(backend.producers(partition)).stream().noneMatch(producer -> producer.producerId() == 0));
+        assertEquals(delayed + 1, done(append(partition, delayed, 0, 0)).baseOffset());
+        assertEquals(delayed + 2, done(append(partition, 0, 0, 1)).baseOffset());
     }
 
     private long startOffset(PartitionId partition) throws Exception {

@@ -210,7 +210,7 @@ class ProbeChecksIT {
         var partition = openTransaction(0, open.producerId(), open.epoch());
         var backend = node.backend();
         var inDoubt = new ProducerState(
-                open.epoch(), List.of(), 0, open.lastTimestampMs(), ProducerState.Transaction.IN_DOUBT, null);
+                open.epoch(), List.of(), 0, open.lastTimestampMs(), ProducerState.Transaction.IN_DOUBT);
         var recovered = (Partitions) Proxy.newProxyInstance(
                 Partitions.class.getClassLoader(),
                 new Class<?>[] {Partitions.class},

@@ -44,7 +44,7 @@ public final class Records {
         return idempotentAt(1_700_000_000_000L, producerId, epoch, sequence, values);
     }
 
-    /** A batch of an idempotent producer with a timestamp; producers without recent batches may be forgotten. */
+    /** A batch of an idempotent producer with a timestamp. */
     public static ByteBuffer idempotentAt(
             long timestampMs, long producerId, int epoch, int sequence, String... values) {
         return MemoryRecords.withIdempotentRecords(

@@ -80,12 +80,20 @@ class LimitsReferenceTest {
 
         Pools whose names end with `-state` are for what clients make a node remember for hours or days. `takhin health` warns at 70 % (`state-large`). To raise the limits, give all nodes a larger heap: any node may have to take over the state of all others.
 
-        **Producers.** A producer takes about 20 bytes in each partition that it has written to, and up to 100 with the offsets of its last sixteen batches. So a heap of 384 MiB holds more than a million such pairs. From 65 % of the pool on, the longest idle
-        producers keep only the offset of their last batch, and if that is not enough they are evicted. An evicted producer continues without an error if its next batch has a later timestamp, or a higher sequence number, than all batches of the partition's evicted producers.
-        Sarama and kafkajs give a retry a new timestamp, so theirs must be 15 minutes later; a retry of theirs that takes longer than that and meets an eviction is stored twice.
-        Producers that set timestamps of their own, such as Streams applications, are evicted only while they use more memory than the others.
-        Any other batch could be a retry and is refused with UNKNOWN_PRODUCER_ID. librdkafka then continues with a new epoch if it has sent the batch only once, and otherwise reports a fatal error. Kafkajs fails the send, and the following ones to that partition; this can also meet its first batch there. The Java client repeats the batch until it fails at `delivery.timeout.ms`. For five minutes, `takhin health` reports a batch that was refused twice, or once if it is from sarama or kafkajs. Producers with an open transaction, and idempotent ones
-        with an epoch above 15, are not evicted. Only if those fill the pool do partitions with many producers refuse new ones, with POLICY_VIOLATION.
+        **Producers.** A partition remembers a producer for `storage.producerIdExpiry` after its last append, under memory pressure for at least 15 minutes, and always while its transaction is open.
+        From 65 % of the pool on, the longest idle ones are forgotten, in steps of at least 1 %. As in Kafka, a forgotten producer continues without an error, and a batch that it still retries is stored twice.
+        A producer takes about 20 bytes in each partition that it has written to, and 3 more for each further batch, up to sixteen.
+        A node sustains these numbers of new producers a minute without a warning, and proportionally more with a larger heap. A producer that writes to several partitions counts once for each.
+
+        | heap | with one batch each | with sixteen or more |
+        |---|---|---|
+        | 128 MiB, the smallest default | 25,000 | 7,000 |
+        | 384 MiB | 75,000 | 21,000 |
+
+        If the producers of the last 15 minutes fill 80 % of the pool, those that are new to a partition are delayed and `takhin health` reports `producers-delayed`.
+        Their batches are refused with NOT_ENOUGH_REPLICAS, or OVERLOADED for `takhin produce`, which clients retry until their own timeout or number of retries is reached.
+        By default that is minutes for the Java client and librdkafka, but only three retries for Sarama and five for kafkajs.
+        Remembered producers continue, and keep the offsets of five batches, or of one if they outgrow the pool. Producers without idempotence, and partitions whose producers take less than 1 KiB, are never delayed.
 
         **Consumer groups and transactional ids.** A heap of 384 MiB holds about 100,000 committed offsets and 7,000 transactional ids. Committed offsets are never evicted. Idle transactional ids expire after 15 minutes instead of `transactions.idExpiration` from 50 % on, and
         after 5 minutes at 70 %. At the limit, requests that would enlarge this state are refused with POLICY_VIOLATION, which clients report instead of retrying; updates, deletions and expirations continue. From 80 % on, each client id can create new consumer groups or transactional ids

@@ -1,7 +1,6 @@
 package io.takhin.daemon.resilience;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
@@ -29,7 +28,6 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -92,9 +90,6 @@ class EndlessStateIT {
     /** More than the node's heap can hold of each kind. */
     private static final int REQUESTS_MAX = 100_000;
 
-    /** With all partitions they are more than the node keeps, so that the first ones are evicted. */
-    private static final int PRODUCERS = 9_500;
-
     @TempDir
     private Path directory;
 
@@ -120,8 +115,7 @@ class EndlessStateIT {
                     attack(cluster, EndlessStateIT::newOffsets));
 
             // Then
-            assertEquals(Errors.NONE, ofProducers);
-            assertEquals(Errors.UNKNOWN_PRODUCER_ID, attack(cluster, _ -> newProducer(0)));
+            assertEquals(Errors.NOT_ENOUGH_REPLICAS, ofProducers);
             assertEquals(Collections.nCopies(4, Errors.POLICY_VIOLATION), refused);
             useAll(cluster, 2);
             assertTrue(warnings(cluster) > 0);
@@ -211,7 +205,7 @@ class EndlessStateIT {
             // When
             assertEquals(Errors.POLICY_VIOLATION, attack(cluster, EndlessStateIT::newPartitions));
             assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newLogs, 4000 / PARTITIONS));
-            assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newProducer, 2 * PRODUCERS));
+            assertEquals(Errors.NOT_ENOUGH_REPLICAS, attack(cluster, EndlessStateIT::newProducer));
             assertEquals(Errors.POLICY_VIOLATION, attack(cluster, EndlessStateIT::newTransactionalId));
             assertEquals(Errors.POLICY_VIOLATION, attack(cluster, EndlessStateIT::newOffsets));
             assertEquals(Errors.NONE, attack(cluster, EndlessStateIT::newFetchSession, 40));
@@ -285,26 +279,16 @@ class EndlessStateIT {
         }
     }
 
-    /** Adds producers until an idle one is evicted, which then continues. */
+    /** Adds producers until one is delayed. An idle one is still remembered then, and continues. */
     private static Errors attackWhileAProducerIsIdle(ServeCluster cluster) throws Exception {
         var settings = Map.<String, Object>of("bootstrap.servers", cluster.bootstrap());
-        var partition = new TopicPartition(TOPIC, 1);
-        try (var admin = Admin.create(settings);
-                var idle = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var record = new ProducerRecord<byte[], byte[]>(TOPIC, partition.partition(), null, new byte[10]);
+        try (var idle = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var record = new ProducerRecord<byte[], byte[]>(TOPIC, 1, null, new byte[10]);
             idle.send(record).get();
-            var before = producerIds(admin, partition);
-            var error = attack(cluster, EndlessStateIT::newProducer, PRODUCERS);
-            assertFalse(producerIds(admin, partition).containsAll(before));
-            assertTrue(idle.send(record).get().offset() > PRODUCERS);
+            var error = attack(cluster, EndlessStateIT::newProducer);
+            idle.send(record).get();
             return error;
         }
-    }
-
-    private static List<Long> producerIds(Admin admin, TopicPartition partition) throws Exception {
-        return admin.describeProducers(List.of(partition)).partitionResult(partition).get().activeProducers().stream()
-                .map(ProducerState::producerId)
-                .toList();
     }
 
     /** Commits the offsets of a group, and produces in a transaction and without. */
@@ -406,7 +390,7 @@ class EndlessStateIT {
                 TOPIC,
                 0,
                 MemoryRecords.withIdempotentRecords(
-                        Compression.NONE, (number + 1L) << 48, (short) 0, 0, new SimpleRecord(new byte[1])));
+                        Compression.NONE, (number + 1L) << 44, (short) 0, 0, new SimpleRecord(new byte[1])));
     }
 
     /** Opens some logs of the first topic of {@link #newPartitions}. */

@@ -65,7 +65,8 @@ public final class RaftGroups {
                 producerState,
                 () -> data.values().stream()
                         .map(group -> group.machine().image())
-                        .toList());
+                        .toList(),
+                time::nanoTime);
         this.metadata = new RaftGroupMember<>(replicas.metadata(), node, peers);
         this.lease = new MetadataLease(metadata, silenceMax);
         this.members = replica -> new DataGroupMember(

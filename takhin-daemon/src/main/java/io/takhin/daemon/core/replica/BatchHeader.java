@@ -15,9 +15,6 @@ import java.util.List;
  * @param lastOffsetDelta the last record's offset minus the first's
  * @param producerId the producer, -1 for none
  * @param baseSequence the first record's sequence number, -1 for none
- * @param baseTimestampMs the first record's timestamp as the producer set it, in ms since the epoch; unlike the maximum
- *     timestamp, it is not replaced by the time of the append
- * @param rebuiltOnRetry whether it is marked with {@link #REBUILT_ON_RETRY}
  */
 public record BatchHeader(
         int position,
@@ -27,15 +24,7 @@ public record BatchHeader(
         int lastOffsetDelta,
         long producerId,
         short producerEpoch,
-        int baseSequence,
-        long baseTimestampMs,
-        boolean rebuiltOnRetry) {
-
-    /**
-     * The leader epoch that marks a batch whose client gives it a new timestamp for each retry. The checksum does not
-     * cover that field, and {@link #stamp} overwrites it before the batch is stored.
-     */
-    public static final int REBUILT_ON_RETRY = -2;
+        int baseSequence) {
 
     /**
      * Reads the headers of all batches from the buffer's position to its limit.
@@ -79,9 +68,7 @@ public record BatchHeader(
                 batches.getInt(at + BatchFormat.LAST_OFFSET_DELTA),
                 batches.getLong(at + BatchFormat.PRODUCER_ID),
                 batches.getShort(at + BatchFormat.PRODUCER_EPOCH),
-                batches.getInt(at + BatchFormat.BASE_SEQUENCE),
-                batches.getLong(at + BatchFormat.BASE_TIMESTAMP),
-                batches.getInt(at + BatchFormat.LEADER_EPOCH) == REBUILT_ON_RETRY);
+                batches.getInt(at + BatchFormat.BASE_SEQUENCE));
     }
 
     /**

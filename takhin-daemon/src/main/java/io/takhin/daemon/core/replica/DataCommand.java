@@ -66,19 +66,20 @@ public sealed interface DataCommand {
         }
     }
 
-    /** Removes the state of producers that have been idle since before a time, in ms since the epoch. */
-    record ForgetProducers(long silentSinceBeforeMs) implements DataCommand {}
+    /**
+     * Removes the producers whose last append was before a time, in ms since the epoch, except those with an open
+     * transaction. {@link ProducerExpiry} chooses the time.
+     */
+    record ForgetProducers(long idleBeforeMs) implements DataCommand {}
 
     /**
-     * Frees memory of producers that have not expired yet. Times are in ms since the epoch.
+     * Reduces each producer to the offsets of its newest batches. Retries of the others are still recognized.
      *
-     * @param shortenBeforeMs producers that have been idle since before this time keep the offsets of their newest
-     *     batch only
-     * @param evictBeforeMs those of them that have been idle since before this time are removed, see
-     *     {@link EvictedProducers}
-     * @param keepOwnTimestamps whether producers whose timestamps are not those of their clock are exempt from that
+     * @param batchesMax how many batches remain, at least 1
+     * @param lastSeenMsMax replaces later times of a last append, in ms since the epoch. They come from a leader whose
+     *     clock was ahead, and would keep the memory full until that date
      */
-    record EvictProducers(long shortenBeforeMs, long evictBeforeMs, boolean keepOwnTimestamps) implements DataCommand {}
+    record ShrinkProducers(int batchesMax, long lastSeenMsMax) implements DataCommand {}
 
     /**
      * The start of a partition.

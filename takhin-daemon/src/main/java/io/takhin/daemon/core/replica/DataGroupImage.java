@@ -116,11 +116,6 @@ public final class DataGroupImage {
         return producerBytes;
     }
 
-    /** The memory for the producers of a partition, in bytes. */
-    public long producerBytes(PartitionId partition) {
-        return producers(partition).byId().packedBytes();
-    }
-
     private static long bytesOf(PartitionStates states) {
         return states.values().stream()
                 .mapToLong(state -> state.producers().byId().packedBytes())

@@ -194,7 +194,8 @@ public final class DataMachine {
             case DataCommand.Release(var partitions) -> release(image, index, partitions);
             case DataCommand.Adopt adopt -> adopt(image, index, adopt);
             case DataCommand.ForgetProducers(var before) -> changeProducers(image, index, all -> all.without(before));
-            case DataCommand.EvictProducers evict -> changeProducers(image, index, all -> all.after(evict));
+            case DataCommand.ShrinkProducers shrink ->
+                changeProducers(image, index, all -> all.map(state -> state.shrunk(shrink)));
         };
     }
 

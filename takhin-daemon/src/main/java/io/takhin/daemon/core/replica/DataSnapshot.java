@@ -46,7 +46,6 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
      * @param incomplete true if this node's log lacks records before the end offset, null otherwise
      * @param released true if it moves to another data group, null otherwise
      * @param producerPages its producers as the pages of a {@link ProducerTable}; null without any
-     * @param evicted what is known of evicted producers, null if there are none
      * @param mirror the progress of its mirror, null without one
      */
     public record Partition(
@@ -57,14 +56,13 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
             @Nullable Boolean incomplete,
             @Nullable Boolean released,
             @Nullable List<byte[]> producerPages,
-            @Nullable EvictedProducers evicted,
             @Nullable MirrorProgress mirror) {
 
         /** The state according to the data group's log. */
         PartitionState state() {
             var table = producerPages == null ? ProducerTable.EMPTY : ProducerTable.ofPages(producerPages);
             return new PartitionState(
-                    startOffset, endOffset, new Producers(table, evicted), Boolean.TRUE.equals(released), mirror);
+                    startOffset, endOffset, new Producers(table), Boolean.TRUE.equals(released), mirror);
         }
     }
 
@@ -121,7 +119,6 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
                 incomplete ? true : null,
                 state.released() ? true : null,
                 table.isEmpty() ? null : table.toPages(),
-                state.producers().evicted(),
                 state.mirror());
     }
 

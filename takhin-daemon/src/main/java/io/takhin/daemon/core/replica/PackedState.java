@@ -2,16 +2,14 @@ package io.takhin.daemon.core.replica;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The packed form of a {@link ProducerState}, on the heap and in snapshots: 15 to 22 bytes with one batch, and two or
+ * The packed form of a {@link ProducerState}, on the heap and in snapshots: 10 to 20 bytes with one batch, and two or
  * three for each further one. All numbers are unsigned varints (LEB128). Differences wrap around, so every state is
  * represented exactly.
  *
  * <pre>
- * last seen, ms | epoch &lt;&lt; 3 + (4 with a timestamp) + transaction (0 none, 1 open, 2 ended, 3 in doubt)
- * only with a timestamp: timestamp - last seen, zigzag encoded
+ * last seen, ms | epoch &lt;&lt; 2 + transaction (0 none, 1 open, 2 in doubt)
  * earlier | batches up to the end:
  *   (last - first sequence number) &lt;&lt; 1 + irregular | base offset - previous last offset
  *   only if irregular: first sequence number - expected one | last offset - base offset
@@ -24,8 +22,6 @@ final class PackedState {
     /** Maximum size of a varint, in bytes. */
     static final int VARINT_BYTES_MAX = 10;
 
-    private static final int WITH_TIMESTAMP = 4;
-
     private PackedState() {}
 
     /** Packs a state; the result is from position to limit. */
@@ -33,13 +29,7 @@ final class PackedState {
         var out =
                 ByteBuffer.allocate(VARINT_BYTES_MAX * (4 + 4 * state.batches().size()));
         put(out, state.lastSeenMs());
-        var timestampMs = state.timestampMs();
-        int flags = (timestampMs == null ? 0 : WITH_TIMESTAMP) | code(state.transaction());
-        put(out, (Integer.toUnsignedLong(state.epoch()) << 3) | flags);
-        if (timestampMs != null) {
-            long ahead = timestampMs - state.lastSeenMs();
-            put(out, (ahead << 1) ^ (ahead >> 63));
-        }
+        put(out, (Integer.toUnsignedLong(state.epoch()) << 2) | code(state.transaction()));
         put(out, Integer.toUnsignedLong(state.earlier()));
         int expected = state.earlier();
         long previousOffset = 0;
@@ -66,12 +56,7 @@ final class PackedState {
     static ProducerState read(ByteBuffer packed) {
         var in = packed.duplicate();
         long lastSeenMs = get(in);
-        long epochAndFlags = get(in);
-        Long timestampMs = null;
-        if ((epochAndFlags & WITH_TIMESTAMP) != 0) {
-            long zigzag = get(in);
-            timestampMs = lastSeenMs + ((zigzag >>> 1) ^ -(zigzag & 1));
-        }
+        long epochAndTransaction = get(in);
         int earlier = (int) get(in);
         var batches = new ArrayList<ProducerState.Batch>();
         int expected = earlier;
@@ -87,34 +72,32 @@ final class PackedState {
             batches.add(new ProducerState.Batch(first, last, base, previousOffset));
         }
         return new ProducerState(
-                (int) (epochAndFlags >>> 3),
+                (int) (epochAndTransaction >>> 2),
                 batches,
                 earlier,
                 lastSeenMs,
-                transaction((int) epochAndFlags & 3),
-                timestampMs);
+                transaction((int) epochAndTransaction & 3));
     }
 
-    /** Reads only {@link ProducerState#lastSeenMs}. */
-    static long lastSeenMs(ByteBuffer packed) {
-        return get(packed.duplicate());
+    /** Whether a producer has no open transaction, and its last append was before a time, in ms since the epoch. */
+    static boolean isIdle(ByteBuffer packed, long beforeMs) {
+        var in = packed.duplicate();
+        return get(in) < beforeMs && transaction((int) get(in) & 3) == ProducerState.Transaction.NONE;
     }
 
-    private static int code(ProducerState.@Nullable Transaction transaction) {
+    private static int code(ProducerState.Transaction transaction) {
         return switch (transaction) {
-            case null -> 0;
+            case NONE -> 0;
             case OPEN -> 1;
-            case ENDED -> 2;
-            case IN_DOUBT -> 3;
+            case IN_DOUBT -> 2;
         };
     }
 
-    private static ProducerState.@Nullable Transaction transaction(int code) {
+    private static ProducerState.Transaction transaction(int code) {
         return switch (code) {
-            case 0 -> null;
+            case 0 -> ProducerState.Transaction.NONE;
             case 1 -> ProducerState.Transaction.OPEN;
-            case 2 -> ProducerState.Transaction.ENDED;
-            case 3 -> ProducerState.Transaction.IN_DOUBT;
+            case 2 -> ProducerState.Transaction.IN_DOUBT;
             default -> throw new IllegalArgumentException("unknown state " + code + " of a transaction");
         };
     }

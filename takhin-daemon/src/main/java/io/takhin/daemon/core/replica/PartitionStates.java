@@ -64,8 +64,7 @@ final class PartitionStates {
                 }
                 var table = new byte[(int) length];
                 in.get(table);
-                var producers =
-                        length == 0 ? Producers.NONE : new Producers(ProducerTable.ofPages(List.of(table)), null);
+                var producers = length == 0 ? Producers.NONE : new Producers(ProducerTable.ofPages(List.of(table)));
                 byNumber = byNumber.plus(number, new PartitionState(start, end, producers));
             }
         }
@@ -131,7 +130,6 @@ final class PartitionStates {
     private static boolean isPlain(PartitionState state) {
         return !state.released()
                 && state.mirror() == null
-                && state.producers().evicted() == null
                 && state.producers().byId().packedBytes() <= PRODUCER_BYTES_MAX;
     }
 

@@ -21,99 +21,68 @@ import org.jspecify.annotations.Nullable;
  * @param earlier number of consecutive sequence numbers before those of {@code batches} that this epoch has written as
  *     well; at most {@link Sequences#BEFORE_MAX}
  * @param lastSeenMs time when the newest batch was proposed, in ms since the epoch, by the leader's clock
- * @param transaction the state of its transaction in this partition; null if it is not transactional
- * @param timestampMs the highest base timestamp of its batches, in ms since the epoch; null if it is transactional
+ * @param transaction the state of its transaction in this partition
  */
-public record ProducerState(
-        int epoch,
-        List<Batch> batches,
-        int earlier,
-        long lastSeenMs,
-        @Nullable Transaction transaction,
-        @Nullable Long timestampMs) {
+public record ProducerState(int epoch, List<Batch> batches, int earlier, long lastSeenMs, Transaction transaction) {
 
     /** Maximum number of batches that are remembered with their offsets. */
     public static final int BATCHES_MAX = 16;
-
-    /** Timestamps that are further from the time of the append are not those of a producer's clock. */
-    private static final long CLOCK_TOLERANCE_MS = 10_000;
 
     /** Copies the list. */
     public ProducerState {
         batches = List.copyOf(batches);
     }
 
-    /** The state of a producer without what {@link #noting} adds. */
+    /** The state of a producer without an open transaction. */
     public ProducerState(int epoch, List<Batch> batches, int earlier, long lastSeenMs) {
-        this(epoch, batches, earlier, lastSeenMs, null, null);
+        this(epoch, batches, earlier, lastSeenMs, Transaction.NONE);
     }
 
     /** The state of the newest transaction of a producer in a partition. */
     public enum Transaction {
+        /** Its marker is written, or the producer is not transactional. */
+        NONE,
         /** It has records, but no marker yet. */
         OPEN,
-        /** Its marker is written. */
-        ENDED,
         /** It was open when its data group was recovered, so its marker may be among the entries that were lost. */
         IN_DOUBT
     }
 
-    /** A copy with what eviction needs to know after a batch: the state of the transaction, or the timestamp. */
-    ProducerState noting(BatchHeader batch, @Nullable ProducerState before) {
+    /** A copy with the state of the transaction after a batch. Only a marker ends a transaction. */
+    ProducerState withTransactionAfter(BatchHeader batch, @Nullable ProducerState before) {
         if (batch.transactional()) {
-            return in(batch.control() ? Transaction.ENDED : Transaction.OPEN);
+            return in(batch.control() ? Transaction.NONE : Transaction.OPEN);
         }
-        long highest = before == null || before.timestampMs == null
-                ? batch.baseTimestampMs()
-                : Math.max(before.timestampMs, batch.baseTimestampMs());
-        return new ProducerState(epoch, batches, earlier, lastSeenMs, null, highest);
+        return before == null ? this : in(before.transaction);
     }
 
     /** A copy with another state of its transaction. */
     ProducerState in(Transaction state) {
-        return new ProducerState(epoch, batches, earlier, lastSeenMs, state, null);
+        return new ProducerState(epoch, batches, earlier, lastSeenMs, state);
     }
 
-    /** Whether its records have timestamps of their own, such as those of the events that it copies. */
-    boolean hasOwnTimestamps() {
-        return timestampMs != null
-                && (timestampMs < lastSeenMs - CLOCK_TOLERANCE_MS || timestampMs > lastSeenMs + CLOCK_TOLERANCE_MS);
+    /** A copy with another {@link #lastSeenMs}. */
+    ProducerState seenAt(long timeMs) {
+        return new ProducerState(epoch, batches, earlier, timeMs, transaction);
     }
 
-    /** The highest sequence number that this epoch is known to have written; -1 for none. */
-    int sequenceMax() {
-        if (batches.isEmpty()) {
-            return -1;
-        }
-        int first = batches.getFirst().firstSequence;
-        int last = batches.getLast().lastSequence;
-        boolean wrapped = first < earlier || last < first;
-        return wrapped ? Integer.MAX_VALUE : last;
+    /** The state after the command. The time of an open transaction identifies it, and stays. */
+    ProducerState shrunk(DataCommand.ShrinkProducers command) {
+        var shorter = withNewest(command.batchesMax());
+        return transaction == Transaction.NONE
+                ? shorter.seenAt(Math.min(lastSeenMs, command.lastSeenMsMax()))
+                : shorter;
     }
 
-    /** Whether a batch of this epoch is older than all that this state covers. */
-    boolean startsAfter(BatchHeader batch) {
-        if (batches.isEmpty() || batch.producerEpoch() != epoch) {
-            return false;
-        }
-        int back = Sequences.distance(batch.baseSequence(), batches.getFirst().firstSequence);
-        return back > earlier && back <= Sequences.BEFORE_MAX;
-    }
-
-    /** A copy with only the newest batch. Retries of the others are still recognized, but get no offset. */
-    ProducerState shortened() {
-        if (batches.size() <= 1) {
+    /** A copy with only the newest batches. Retries of the others are still recognized, but get no offset. */
+    private ProducerState withNewest(int count) {
+        if (batches.size() <= count) {
             return this;
         }
-        var newest = batches.getLast();
-        long numbers = Sequences.distance(batches.getFirst().firstSequence, newest.firstSequence);
+        var kept = batches.subList(batches.size() - count, batches.size());
+        long numbers = Sequences.distance(batches.getFirst().firstSequence, kept.getFirst().firstSequence);
         return new ProducerState(
-                epoch,
-                List.of(newest),
-                (int) Math.min(earlier + numbers, Sequences.BEFORE_MAX),
-                lastSeenMs,
-                transaction,
-                timestampMs);
+                epoch, kept, (int) Math.min(earlier + numbers, Sequences.BEFORE_MAX), lastSeenMs, transaction);
     }
 
     /**
@@ -141,7 +110,7 @@ public record ProducerState(
 
     /**
      * Decides about a batch that would get {@code baseOffset}. An unknown producer may start with any sequence number,
-     * because its state may have expired (KIP-360).
+     * because it may have been forgotten (KIP-360).
      */
     public static Verdict decide(
             @Nullable ProducerState known, BatchHeader batch, AppendOrigin origin, long baseOffset, long nowMs) {
@@ -221,12 +190,7 @@ public record ProducerState(
     private ProducerState plus(Batch batch, long nowMs) {
         var all = new ArrayList<>(batches);
         all.add(batch);
-        if (all.size() <= BATCHES_MAX) {
-            return new ProducerState(epoch, all, earlier, nowMs);
-        }
-        var oldest = all.removeFirst();
-        int numbers = Sequences.distance(oldest.firstSequence, oldest.lastSequence) + 1;
-        return new ProducerState(epoch, all, Math.min(earlier + numbers, Sequences.BEFORE_MAX), nowMs);
+        return new ProducerState(epoch, all, earlier, nowMs).withNewest(BATCHES_MAX);
     }
 
     private static Batch written(BatchHeader batch, long baseOffset) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -65,10 +65,10 @@ public final class ProducerTable extends AbstractMap<Long, ProducerState> {
 
     /** The pages for a snapshot. Equal tables have equal ones, whatever their history. */
     List<byte[]> toPages() {
-        return List.copyOf(replaced((_, packed) -> packed).pages.values());
+        return List.copyOf(replaced(packed -> packed).pages.values());
     }
 
-    /** The size of all pages, in bytes. The heap has about a tenth more. */
+    /** The size of all pages, in bytes. The heap has about an eighth more. */
     public long packedBytes() {
         return packedBytes;
     }
@@ -127,11 +127,11 @@ public final class ProducerTable extends AbstractMap<Long, ProducerState> {
     }
 
     /** A copy with each packed state replaced by the result of a function, or removed if that is null. */
-    ProducerTable replaced(BiFunction<Long, ByteBuffer, @Nullable ByteBuffer> replacement) {
+    ProducerTable replaced(Function<ByteBuffer, @Nullable ByteBuffer> replacement) {
         var writer = new Writer(EMPTY, PAGE_BYTES);
         for (var page : pages.values()) {
             for (var cursor = new Cursor(page); cursor.next(); ) {
-                var next = replacement.apply(cursor.id, cursor.state());
+                var next = replacement.apply(cursor.state());
                 if (next != null) {
                     writer.add(cursor.id, next);
                 }
@@ -149,11 +149,11 @@ public final class ProducerTable extends AbstractMap<Long, ProducerState> {
         }
     }
 
-    /** Whether any producer has been idle since before a time, in ms since the epoch. */
+    /** Whether {@link PackedState#isIdle} holds for any producer. */
     boolean anyIdleSince(long beforeMs) {
         for (var page : pages.values()) {
             for (var cursor = new Cursor(page); cursor.next(); ) {
-                if (PackedState.lastSeenMs(cursor.state()) < beforeMs) {
+                if (PackedState.isIdle(cursor.state(), beforeMs)) {
                     return true;
                 }
             }

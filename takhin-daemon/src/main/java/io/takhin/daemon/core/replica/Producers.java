@@ -3,20 +3,22 @@ package io.takhin.daemon.core.replica;
 import io.takhin.daemon.core.Rejection;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /**
  * The state of a partition's producers. Immutable, so a snapshot can use it while appends continue.
- *
- * @param evicted what is known of those that were evicted before they expired, null if none were
+ * {@link ProducerExpiry} decides how long they are remembered.
  */
-public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) {
+public record Producers(ProducerTable byId) {
     /** No producers. */
-    public static final Producers NONE = new Producers(ProducerTable.EMPTY, null);
+    public static final Producers NONE = new Producers(ProducerTable.EMPTY);
+
+    /** The producers of a partition may take this much memory, whatever those of other partitions take. */
+    public static final int FEW_BYTES = 1 << 10;
 
     /** The producers of a map. */
     public static Producers of(Map<Long, ProducerState> byId) {
-        return new Producers(ProducerTable.of(byId), null);
+        return new Producers(ProducerTable.of(byId));
     }
 
     /** The decision about the batches of one request: all of them are appended, or none. */
@@ -41,16 +43,9 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
         for (var batch : batches) {
             if (batch.idempotent()) {
                 var known = after.get(batch.producerId());
-                if (mayRepeatEvicted(known, batch)) {
-                    return new Plan.Refused(new Rejection(
-                            Rejection.Reason.UNKNOWN_PRODUCER,
-                            "producer " + batch.producerId()
-                                    + " may have been evicted while it was idle, so a duplicate can't be"
-                                    + " recognized; continue with a new epoch"));
-                }
                 switch (ProducerState.decide(known, batch, origin, offset, nowMs)) {
                     case ProducerState.Verdict.Next(var state) ->
-                        after = after.plus(batch.producerId(), state.noting(batch, known));
+                        after = after.plus(batch.producerId(), state.withTransactionAfter(batch, known));
                     case ProducerState.Verdict.Refused(var rejection) -> {
                         return new Plan.Refused(rejection);
                     }
@@ -68,7 +63,7 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
             offset += batch.lastOffsetDelta() + 1;
         }
         if (duplicateBase < 0 && !offsetForgotten) {
-            return new Plan.Append(new Producers(after, evicted), offset);
+            return new Plan.Append(new Producers(after), offset);
         }
         if (offset > baseOffset) {
             return new Plan.Refused(new Rejection(
@@ -82,75 +77,35 @@ public record Producers(ProducerTable byId, @Nullable EvictedProducers evicted) 
                 : new Plan.Duplicate(duplicateBase, duplicateEnd);
     }
 
-    /** A producer that has continued after its eviction may still retry a batch from before. */
-    private boolean mayRepeatEvicted(@Nullable ProducerState known, BatchHeader batch) {
-        return evicted != null && evicted.mayHaveWritten(batch) && (known == null || known.startsAfter(batch));
-    }
-
     /**
      * A copy with a batch that is already in the log, whatever the previous state: older records may have been deleted.
+     * Batches of a mirror are ignored, as they were when they were appended.
      */
     public Producers with(BatchHeader batch, long baseOffset, long nowMs) {
-        if (!batch.idempotent()) {
+        if (!batch.idempotent() || batch.producerId() >= MirroredBatches.PRODUCER_IDS) {
             return this;
         }
         var known = byId.get(batch.producerId());
         var state = ProducerState.after(known, batch, baseOffset, nowMs);
-        return new Producers(byId.plus(batch.producerId(), state.noting(batch, known)), evicted);
+        return new Producers(byId.plus(batch.producerId(), state.withTransactionAfter(batch, known)));
     }
 
-    /** A copy without producers that have been idle since before a time, in ms since the epoch. */
-    public Producers without(long silentSinceBeforeMs) {
-        if (!anySilentSince(silentSinceBeforeMs)) {
-            return this;
-        }
-        return new Producers(
-                byId.replaced((_, packed) -> PackedState.lastSeenMs(packed) < silentSinceBeforeMs ? null : packed),
-                evictedExpire(silentSinceBeforeMs) ? null : evicted);
-    }
-
-    /** Whether {@link #without} would remove any. */
-    public boolean anySilentSince(long silentSinceBeforeMs) {
-        return evictedExpire(silentSinceBeforeMs) || byId.anyIdleSince(silentSinceBeforeMs);
-    }
-
-    private boolean evictedExpire(long silentSinceBeforeMs) {
-        return evicted != null && evicted.lastSeenMs() < silentSinceBeforeMs;
+    /** The producers after {@link DataCommand.ForgetProducers}. */
+    Producers without(long idleBeforeMs) {
+        return byId.anyIdleSince(idleBeforeMs)
+                ? new Producers(byId.replaced(packed -> PackedState.isIdle(packed, idleBeforeMs) ? null : packed))
+                : this;
     }
 
     /** A copy in which all open transactions are in doubt. */
     public Producers inDoubt() {
-        return new Producers(
-                byId.replaced((_, packed) -> {
-                    var state = PackedState.read(packed);
-                    return state.transaction() == ProducerState.Transaction.OPEN
-                            ? PackedState.of(state.in(ProducerState.Transaction.IN_DOUBT))
-                            : packed;
-                }),
-                evicted);
+        return map(state -> state.transaction() == ProducerState.Transaction.OPEN
+                ? state.in(ProducerState.Transaction.IN_DOUBT)
+                : state);
     }
 
-    /** A copy that takes less memory, see {@link DataCommand.EvictProducers}. */
-    Producers after(DataCommand.EvictProducers command) {
-        if (!byId.anyIdleSince(command.shortenBeforeMs())) {
-            return this;
-        }
-        var gone = new @Nullable EvictedProducers[] {evicted};
-        var kept = byId.replaced((id, packed) -> {
-            if (PackedState.lastSeenMs(packed) >= command.shortenBeforeMs()) {
-                return packed;
-            }
-            var state = PackedState.read(packed);
-            if (state.lastSeenMs() >= command.evictBeforeMs()
-                    || !EvictedProducers.allows(state)
-                    || (command.keepOwnTimestamps() && state.hasOwnTimestamps())) {
-                return state.batches().size() > 1 ? PackedState.of(state.shortened()) : packed;
-            }
-            if (state.transaction() == null) {
-                gone[0] = EvictedProducers.plus(gone[0], id, state);
-            }
-            return null;
-        });
-        return new Producers(kept, gone[0]);
+    /** A copy with a function applied to the state of each producer. */
+    Producers map(UnaryOperator<ProducerState> change) {
+        return new Producers(byId.replaced(packed -> PackedState.of(change.apply(PackedState.read(packed)))));
     }
 }

@@ -31,6 +31,8 @@ public final class KafkaErrors {
             case DUPLICATE_SEQUENCE -> Errors.DUPLICATE_SEQUENCE_NUMBER;
             case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
             case UNKNOWN_PRODUCER -> Errors.UNKNOWN_PRODUCER_ID;
+            // All clients retry this error, and unlike after a timeout they know that the batch was not appended.
+            case TOO_MANY_PRODUCERS -> Errors.NOT_ENOUGH_REPLICAS;
             case INVALID_TXN_STATE -> Errors.INVALID_TXN_STATE;
             case OFFSET_OUT_OF_RANGE -> Errors.OFFSET_OUT_OF_RANGE;
             case POLICY_VIOLATION -> Errors.POLICY_VIOLATION;

@@ -17,18 +17,7 @@ public final class RecentRefusal<T> {
 
     private record Last<T>(T refusal, long nanos) {}
 
-    private final long recentNanos;
     private volatile @Nullable Last<T> last;
-
-    /** For clients that retry at once. */
-    public RecentRefusal() {
-        this(SHORT);
-    }
-
-    /** Keeps a refusal for this long. If that is longer than a failure has to last, a single one is reported too. */
-    public RecentRefusal(Duration recent) {
-        this.recentNanos = recent.toNanos();
-    }
 
     /** Replaces the last refusal. */
     public void set(T refusal, long nowNanos) {
@@ -38,7 +27,7 @@ public final class RecentRefusal<T> {
     /** The last refusal, if it was recent. */
     public Optional<T> get(long nowNanos) {
         return Optional.ofNullable(last)
-                .filter(kept -> nowNanos - kept.nanos < recentNanos)
+                .filter(kept -> nowNanos - kept.nanos < SHORT.toNanos())
                 .map(Last::refusal);
     }
 }

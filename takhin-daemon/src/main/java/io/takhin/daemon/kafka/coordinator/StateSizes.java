@@ -173,7 +173,7 @@ public final class StateSizes {
         return partitionOf(owner).filter(sizes -> sizes.isUpdate(key, value)).isPresent();
     }
 
-    /** How long unused state is kept now, see {@link StateLimit#expiry}. */
+    /** How long unused state is kept now, see {@link StateLimit#slidingExpiry}. */
     public Duration expiry(Duration usual) {
         return limit.slidingExpiry(usual);
     }

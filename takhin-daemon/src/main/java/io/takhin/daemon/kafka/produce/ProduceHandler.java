@@ -36,11 +36,9 @@ import org.jspecify.annotations.Nullable;
  * validated when they are appended.
  *
  * @param appends checks and appends the records
- * @param stuck is told of the batches of evicted producers
  * @param overtaking keeps a refusal from looking like a loss to the batches after it
  */
-public record ProduceHandler(
-        Partitions backend, ClientAppends appends, StuckProducers stuck, OvertakingBatches overtaking)
+public record ProduceHandler(Partitions backend, ClientAppends appends, OvertakingBatches overtaking)
         implements ApiHandler<ProduceRequest> {
 
     private static final int QUICK_BYTES = 64 << 10;
@@ -96,9 +94,6 @@ public record ProduceHandler(
         for (var topicData : request.data().topicData()) {
             var topic = topic(context, topicData);
             for (var partitionData : topicData.partitionData()) {
-                if (partitionData.records() instanceof MemoryRecords batch) {
-                    RebuiltRetries.mark(context.clientInformation, batch.buffer());
-                }
                 results.add(append(request, topicData, topic, partitionData, transaction));
             }
         }
@@ -141,12 +136,6 @@ public record ProduceHandler(
         return open.append(data.index(), batches.duplicate(), request.acks() == -1, true, transaction)
                 .thenApply(outcome ->
                         overtaking.reported(open.partition(data.index()), batches, outcome, System.nanoTime()))
-                .whenComplete((outcome, _) -> {
-                    if (outcome instanceof Outcome.Rejected<?>(var rejection)
-                            && rejection.reason() == Rejection.Reason.UNKNOWN_PRODUCER) {
-                        stuck.refused(open.partition(data.index()), batches, System.nanoTime());
-                    }
-                })
                 .handle((outcome, failure) -> failure == null
                         ? PartitionResult.of(requested, data.index(), open.partition(data.index()), outcome)
                         : PartitionResult.refused(requested, data.index(), failed(failure, request.version())));

@@ -6,7 +6,6 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendOrigin;
-import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.MirroredBatches;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import java.nio.ByteBuffer;
@@ -128,9 +127,6 @@ public final class AppendValidator {
         first.ensureValid();
         var source = CompressionType.forId(first.compressionType().id);
         Compression target = BrokerCompressionType.targetCompression(config.compression, source);
-        int leaderEpoch = first.partitionLeaderEpoch() == BatchHeader.REBUILT_ON_RETRY
-                ? BatchHeader.REBUILT_ON_RETRY
-                : RecordBatch.NO_PARTITION_LEADER_EPOCH;
         return new LogValidator(
                         records,
                         partition,
@@ -143,7 +139,7 @@ public final class AppendValidator {
                         // Limits that are meant for producers must not stop consumer groups and transactions.
                         origin == AppendOrigin.CLIENT ? config.messageTimestampBeforeMaxMs : Long.MAX_VALUE,
                         origin == AppendOrigin.CLIENT ? config.messageTimestampAfterMaxMs : Long.MAX_VALUE,
-                        leaderEpoch,
+                        RecordBatch.NO_PARTITION_LEADER_EPOCH,
                         kafkaOrigin(origin),
                         config.maxDecompressedMessageBytes())
                 .validateMessagesAndAssignOffsets(PrimitiveRef.ofLong(0), UnmeteredValidation.INSTANCE, buffers.get());

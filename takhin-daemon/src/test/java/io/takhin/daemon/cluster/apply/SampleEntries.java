@@ -166,7 +166,7 @@ final class SampleEntries {
         all.addAll(
                 all.size() - 1,
                 List.of(
-                        new DataCommand.EvictProducers(12, 11, true),
+                        new DataCommand.ShrinkProducers(5, 12),
                         new DataCommand.Release(List.of(new PartitionId(ORDERS, 0))),
                         new DataCommand.Adopt(List.of(new DataSnapshot.Topic(TOPIC, 7, List.of())))));
         return all;

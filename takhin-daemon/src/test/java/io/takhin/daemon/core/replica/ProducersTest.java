@@ -17,11 +17,11 @@ class ProducersTest {
     private long endOffset;
 
     private static BatchHeader batch(int epoch, int sequence, int records) {
-        return new BatchHeader(0, 61 + records, false, false, records - 1, 7, (short) epoch, sequence, 0, false);
+        return new BatchHeader(0, 61 + records, false, false, records - 1, 7, (short) epoch, sequence);
     }
 
     private static BatchHeader marker(int epoch) {
-        return new BatchHeader(0, 78, true, true, 0, 7, (short) epoch, -1, 0, false);
+        return new BatchHeader(0, 78, true, true, 0, 7, (short) epoch, -1);
     }
 
     private Plan plan(BatchHeader... batches) {
