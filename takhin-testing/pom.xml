@@ -20,6 +20,12 @@
       <groupId>io.takhin</groupId>
       <artifactId>takhin-junit</artifactId>
     </dependency>
+    <!-- For the training of start caches. The modules that start nodes have it themselves. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -9,10 +9,10 @@ import java.util.List;
 /** Command lines that run a class of this build in a process of its own. */
 public final class JavaCommand {
 
-    /** {@code -Dtakhin.startCache=true} is for measurements, because packages have such a cache. */
+    /** A few nodes start sooner without a cache. {@code -Dtakhin.startCache=true}, as in CI, makes one at once. */
     private static final StartCache CACHE = new StartCache(
             Boolean.getBoolean("takhin.startCache") ? 0 : 6,
-            (classPath, option) -> of(classPath, ServeMain.class.getName(), "-Xmx384m", option));
+            classPath -> ofNode(classPath, ServeMain.class, "-Xmx384m"));
 
     private JavaCommand() {}
 
@@ -23,8 +23,12 @@ public final class JavaCommand {
 
     /** The same for a node of this build, with a short start if a test run has many. */
     public static List<String> ofNode(Class<?> main, String... options) {
-        var classPath = CACHE.next();
-        var all = new ArrayList<>(classPath.options());
+        return ofNode(CACHE.next(), main, options);
+    }
+
+    private static List<String> ofNode(StartCache.ClassPath classPath, Class<?> main, String... options) {
+        var all = new ArrayList<>(List.of(JavaProcess.SERVE_OPTIONS));
+        all.addAll(classPath.options());
         all.addAll(List.of(options));
         return of(classPath.path(), main.getName(), all.toArray(String[]::new));
     }

@@ -14,6 +14,12 @@ public final class JavaProcess {
     private static final Path ACCESS =
             Path.of("..", "packaging", "jvm", "access.jvm").toAbsolutePath();
 
+    /** The option that gives a node the JVM options of {@code takhin serve}. Later options take precedence. */
+    public static final String SERVE_OPTIONS = "@" + ACCESS.resolveSibling("serve.jvm");
+
+    private static final List<String> SPARING = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    private static final List<String> SERVER = List.of("-XX:ActiveProcessorCount=8", "-XX:+UseG1GC");
+
     private JavaProcess() {}
 
     /**
@@ -21,14 +27,29 @@ public final class JavaProcess {
      * options and the main class. Callers add its arguments.
      */
     public static List<String> command(String classPath, String main, List<String> options) {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + ACCESS,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC"));
+        var command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@" + ACCESS));
+        command.addAll(SPARING);
         command.addAll(options);
         command.addAll(List.of("-classpath", classPath, main));
         return command;
+    }
+
+    /**
+     * Adapts a {@link #command} to a node. With {@code -Dtakhin.servers=odd} or {@code even}, the nodes with these ids
+     * run as on a server: with G1, the optimizing compiler, and the threads for eight cores.
+     */
+    public static List<String> forNode(int id, List<String> command) {
+        return forNode(id, command, System.getProperty("takhin.servers", ""));
+    }
+
+    static List<String> forNode(int id, List<String> command, String servers) {
+        if (!servers.equals(id % 2 == 0 ? "even" : "odd")) {
+            return command;
+        }
+        return command.stream()
+                .map(word -> SPARING.contains(word) ? SERVER.get(SPARING.indexOf(word)) : word)
+                .toList();
     }
 
     /** Waits for the line that a daemon prints when it is ready; its standard output must be a pipe. */

@@ -1,6 +1,5 @@
 package io.takhin.testing;
 
-import io.takhin.junit.process.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,19 +10,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.spi.ToolProvider;
 
 /**
- * An AOT cache (JEP 514) of a node's start, which more than halves the CPU time that each node of a test takes to
- * start. All processes of a build share the one in {@code target}. Thread-safe.
+ * An AOT cache (JEP 514) of a node's start and first requests, which more than halves the CPU time that each node of a
+ * test takes to start. All processes of a build share the one in {@code target}. Thread-safe.
  */
 public final class StartCache {
 
     private static final Path ALL = Path.of("target", "start-cache").toAbsolutePath();
 
-    private final BiFunction<String, String, List<String>> program;
+    private final Function<ClassPath, List<String>> program;
     private final Path directory;
 
     private int startsWithout;
@@ -36,9 +34,9 @@ public final class StartCache {
      * Making a cache costs as much as several starts, so the first starts do without unless there is one.
      *
      * @param startsWithout how many
-     * @param program a command that takes the flags of {@code takhin serve}, from a class path and a Java option
+     * @param program a command that takes the flags of {@code takhin serve}
      */
-    public StartCache(int startsWithout, BiFunction<String, String, List<String>> program) {
+    public StartCache(int startsWithout, Function<ClassPath, List<String>> program) {
         this.startsWithout = startsWithout;
         this.program = program;
         this.directory = ALL.resolve(build(classPath.path));
@@ -78,7 +76,14 @@ public final class StartCache {
                 }
                 classPath = new ClassPath(
                         Files.readString(path),
-                        List.of("-XX:AOTCache=" + directory.resolve("start.aot"), "-Xlog:disable"));
+                        List.of(
+                                "-XX:AOTCache=" + directory.resolve("start.aot"),
+                                "-Xlog:disable",
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                // At its own address, the cache's pages are shared between processes instead of copied.
+                                "-XX:ArchiveRelocationMode=0",
+                                // Most nodes end before compiling the training's methods would pay off.
+                                "-XX:-AOTReplayTraining"));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -115,23 +120,10 @@ public final class StartCache {
         return path;
     }
 
-    /** Starts a cluster of one and ends it, which writes the cache. */
     private void train(String path) throws IOException {
         var data = Files.createTempDirectory(directory, "data");
-        var command = new ArrayList<>(program.apply(path, "-XX:AOTCacheOutput=" + directory.resolve("start.aot")));
-        var raft = "127.0.0.1:" + FreePorts.next();
-        command.addAll(List.of("--data-dir", data.toString(), "--kafka", "127.0.0.1:0", "--admin", "127.0.0.1:0"));
-        command.addAll(List.of("--id", "1", "--raft", raft, "--initial-voters", "1@" + raft));
-        var process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (var out = process.inputReader()) {
-            out.readLine();
-            process.destroy();
-            process.onExit().orTimeout(5, TimeUnit.MINUTES).join();
-        } finally {
-            process.destroyForcibly();
-        }
+        var recording = List.of("-XX:AOTCacheOutput=" + directory.resolve("start.aot"), "-Xlog:disable");
+        CacheTraining.run(program.apply(new ClassPath(path, recording)), program.apply(classPath), data);
         try (var files = Files.walk(data)) {
             files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
         }

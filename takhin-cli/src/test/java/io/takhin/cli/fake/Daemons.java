@@ -4,6 +4,7 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.junit.process.LocalNodes;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -57,8 +58,8 @@ public final class Daemons implements AutoCloseable {
         variables.putAll(environment);
         var log = data.resolveSibling(data.getFileName() + ".log");
         Files.deleteIfExists(log);
-        nodes.start(
-                id, data, ProgramCommand.of(List.of("serve")), variables, Redirect.appendTo(log.toFile()), log, more);
+        var program = JavaProcess.forNode(id, ProgramCommand.of(List.of("serve")));
+        nodes.start(id, data, program, variables, Redirect.appendTo(log.toFile()), log, more);
     }
 
     /** Kills a node and waits until it has ended. */

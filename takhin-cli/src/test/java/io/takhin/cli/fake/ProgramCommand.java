@@ -9,21 +9,22 @@ import java.util.List;
 public final class ProgramCommand {
 
     /** Most tests start several nodes by one command. */
-    private static final StartCache CACHE =
-            new StartCache(0, (classPath, option) -> of(classPath, List.of(option), List.of("serve")));
+    private static final StartCache CACHE = new StartCache(0, classPath -> of(classPath, List.of("serve")));
 
     private ProgramCommand() {}
 
     /** Java with few resources, and the program with these words. */
     public static List<String> of(List<String> words) {
-        var classPath = CACHE.next();
-        return of(classPath.path(), classPath.options(), words);
+        return of(CACHE.next(), words);
     }
 
-    private static List<String> of(String classPath, List<String> options, List<String> words) {
-        var all = new ArrayList<>(options);
+    private static List<String> of(StartCache.ClassPath classPath, List<String> words) {
+        var all = new ArrayList<>(classPath.options());
         all.addFirst("-Xmx384m");
-        var command = JavaProcess.command(classPath, "io.takhin.cli.Main", all);
+        if (words.indexOf("serve") == 0) {
+            all.addFirst(JavaProcess.SERVE_OPTIONS);
+        }
+        var command = JavaProcess.command(classPath.path(), "io.takhin.cli.Main", all);
         command.addAll(words);
         return command;
     }

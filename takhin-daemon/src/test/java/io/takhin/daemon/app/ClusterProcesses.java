@@ -11,6 +11,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.junit.process.LocalNodes;
 import io.takhin.junit.process.LogTail;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -72,7 +73,8 @@ final class ClusterProcesses implements AutoCloseable {
     /** Starts a node that has a directory or waits to be added; does not wait. */
     void start(int id, String... more) throws IOException {
         Files.createDirectories(directory);
-        nodes.start(id, data(id), ServeProcess.command(List.of()), settings, Redirect.PIPE, logFile(id), more);
+        var program = JavaProcess.forNode(id, ServeProcess.command(List.of()));
+        nodes.start(id, data(id), program, settings, Redirect.PIPE, logFile(id), more);
     }
 
     /** Starts a node without data, and waits until it is ready to be added. */

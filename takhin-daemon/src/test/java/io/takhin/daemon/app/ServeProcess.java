@@ -52,7 +52,7 @@ final class ServeProcess implements AutoCloseable {
         var flags = new ArrayList<>(
                 List.of("--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0"));
         flags.addAll(List.of(more));
-        flags.addAll(0, program);
+        flags.addAll(0, JavaProcess.forNode(1, program));
         var process = ChildProcesses.start(flags, environment, Redirect.PIPE, log);
         var line = JavaProcess.readyLine(process, log);
         var ready = RecordJson.read(line.getBytes(StandardCharsets.UTF_8), ReadyLine.class, RecordJson.Unknown.REFUSE);
@@ -87,7 +87,7 @@ final class ServeProcess implements AutoCloseable {
 
     /** Starts a daemon without waiting; appends its log to a file. */
     static Process launch(Path log, Map<String, String> environment, List<String> flags) throws IOException {
-        return ChildProcesses.start(command(flags), environment, Redirect.PIPE, log);
+        return ChildProcesses.start(JavaProcess.forNode(1, command(flags)), environment, Redirect.PIPE, log);
     }
 
     /** The command that runs a daemon with these flags. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.JavaCommand;
 import io.takhin.junit.process.ChildProcesses;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -163,7 +164,7 @@ final class NodeProcesses implements AutoCloseable {
         voters.forEach((voter, address) -> command.add(voter + "=" + address));
         processes.put(
                 id,
-                new ProcessBuilder(command)
+                new ProcessBuilder(JavaProcess.forNode(id, command))
                         .redirectErrorStream(true)
                         .redirectOutput(output(id).toFile())
                         .start());

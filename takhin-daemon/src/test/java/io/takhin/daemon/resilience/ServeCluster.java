@@ -9,6 +9,7 @@ import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.junit.process.ChildProcesses;
 import io.takhin.junit.process.LocalNodes;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -158,7 +159,8 @@ final class ServeCluster implements AutoCloseable {
         try {
             Files.deleteIfExists(file(id, "log"));
             var out = Redirect.to(file(id, "out").toFile());
-            var process = nodes.start(id, data(id), program, environment, out, file(id, "log"), flags);
+            var process = nodes.start(
+                    id, data(id), JavaProcess.forNode(id, program), environment, out, file(id, "log"), flags);
             links.process(id, process.pid());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
