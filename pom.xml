@@ -31,8 +31,8 @@
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <build.dir>target</build.dir>
 
-    <!-- Tests with the tag long run with -Plong, both tags with -Pextended, and any test that is named with -Dit.test. -->
-    <test.excluded>long,extended</test.excluded>
+    <!-- Tests with the tag long run with -Plong, those with the tag soak in `.ci/run soak`. -Pall runs both, and -Dit.test any test that it names. -->
+    <test.excluded>long,soak</test.excluded>
     <!-- Whether the modules that only tests use are left empty. -->
     <test.modules.skip>false</test.modules.skip>
     <!-- Failsafe ignores -DskipTests unless it is told. -->
@@ -42,6 +42,12 @@
          pay off. In integration tests it would take CPU time from the daemons. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <it.jit>-XX:TieredStopAtLevel=1</it.jit>
+    <!-- In most modules javac runs for seconds, too short for the optimizing compiler. -->
+    <javac.jit>-XX:TieredStopAtLevel=1</javac.jit>
+    <!-- Whether the daemon's tests make an AOT cache before the first node starts. -->
+    <takhin.startCache>false</takhin.startCache>
+    <!-- Seconds after which the integration tests of a module are killed. -->
+    <it.timeout>4200</it.timeout>
     <!-- Each test JVM: what the libraries need of the JDK (shared with the launcher) and a bounded heap. -->
     <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=240m</test.jvm>
 
@@ -808,13 +814,13 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm} ${it.jit}</argLine>
+          <argLine>${test.jvm} ${it.jit} -Dtakhin.startCache=${takhin.startCache}</argLine>
           <includes>
             <include>**/*IT.java</include>
           </includes>
           <excludedGroups>${test.excluded}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>${it.timeout}</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>junit.jupiter.execution.timeout.default = 600 s</configurationParameters>
           </properties>
@@ -835,12 +841,13 @@
     <profile>
       <id>long</id>
       <properties>
-        <test.excluded>extended</test.excluded>
+        <test.excluded>soak</test.excluded>
+        <takhin.startCache>true</takhin.startCache>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
       </properties>
     </profile>
     <profile>
-      <id>extended</id>
+      <id>all</id>
       <activation>
         <property>
           <name>it.test</name>
@@ -848,6 +855,7 @@
       </activation>
       <properties>
         <test.excluded/>
+        <it.timeout>86400</it.timeout>
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
       </properties>
     </profile>
@@ -959,8 +967,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- NullAway reads type annotations of compiled classes. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Each javac runs for seconds, too short for the optimizing compiler. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J${javac.jit}</arg>
                 <arg>-J-XX:+UseParallelGC</arg>
                 <arg>-J-Xms512m</arg>
                 <!-- Error Prone works inside javac. -->

@@ -11,6 +11,10 @@
   <name>takhin-daemon</name>
   <description>The daemon: topic logs, consensus, the Kafka and admin listeners.</description>
 
+  <properties>
+    <javac.jit>-XX:TieredStopAtLevel=4</javac.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.takhin</groupId>

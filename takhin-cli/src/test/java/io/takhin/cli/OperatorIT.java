@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Monitoring, measuring and diagnostic commands, as processes with a real daemon. */
+@Tag("long")
 class OperatorIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
@@ -230,7 +231,6 @@ class OperatorIT {
     }
 
     @Test
-    @Tag("extended")
     void sharesRecordsAmongCommandsAndSeeks() throws IOException, InterruptedException {
         // Given
         assertEquals(0, run("topic", "create", "jobs", "--partitions", "1").code());

@@ -211,7 +211,7 @@ class ProviderLoginIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void producesAndConsumesForLongerThanATokenIsValid() throws Exception {
         // Given
         provider.lifetime(Duration.ofSeconds(8));

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Secrets are only where their owner put them, even if everything is logged and the umask protects nothing. */
+@Tag("long")
 class SecretsIT {
 
     /** All passwords contain the word "S3CRET". Prints each place where a secret was found, and each open file. */

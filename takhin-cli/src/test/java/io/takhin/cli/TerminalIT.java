@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands in a shell on a terminal, controlled with tmux, with a real daemon. */
+@Tag("long")
 class TerminalIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);

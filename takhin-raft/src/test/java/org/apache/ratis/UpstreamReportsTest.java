@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the bug reports for Ratis: the test on each page fails with the original classes and passes with the patched
  * ones.
  */
+@Tag("long")
 class UpstreamReportsTest {
 
     /** Requests a new interface, which no patch can add. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.testcontainers.containers.ContainerLaunchException;
@@ -16,6 +17,7 @@ import org.testcontainers.containers.Network;
 
 /** Needs a container engine with takhin's image, and an image whose entry point is kcat. */
 @EnabledIfSystemProperty(named = "takhin.image", matches = ".+", disabledReason = "-Dtakhin.image names no image")
+@Tag("soak")
 class TakhinContainerIT {
 
     private static final String IMAGE = System.getProperty("takhin.image", "");

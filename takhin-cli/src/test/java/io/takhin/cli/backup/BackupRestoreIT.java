@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * acknowledged before the cut, nothing that was sent later, in order and once; transactions are whole or absent;
  * consumer groups have the offsets of that time.
  */
-@Tag("extended")
+@Tag("long")
 class BackupRestoreIT {
 
     /** The number of restores for each period. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dtakhin.backup.topics=20000 -Dtakhin.backup.megabytes=1000}.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
-@Tag("extended")
+@Tag("soak")
 class BackupSizeIT {
 
     private static final int TOPICS = Integer.getInteger("takhin.backup.topics", 300);

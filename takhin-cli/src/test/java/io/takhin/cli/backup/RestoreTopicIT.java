@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A deleted topic comes back with its offsets and the positions of its consumer groups. */
-@Tag("extended")
+@Tag("long")
 class RestoreTopicIT {
 
     private static final TopicPartition FIRST = new TopicPartition("orders", 0);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A share group continues in a restored cluster where it was at the time of the backup. */
-@Tag("extended")
+@Tag("soak")
 class ShareGroupRestoreIT {
 
     @TempDir

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of an operator in a new cluster of four nodes, none of which has all partitions. */
-@Tag("extended")
+@Tag("long")
 class DistributedClusterIT {
 
     private static final int RECORDS = 2000;

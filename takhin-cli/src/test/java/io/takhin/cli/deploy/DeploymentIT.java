@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the pods of the Kubernetes manifests, the image's command and the nodes of the compose file, each in a network
  * namespace of its own.
  */
-@Tag("extended")
+@Tag("soak")
 class DeploymentIT {
 
     /**

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the pages for operators work one after the other. */
-@Tag("extended")
+@Tag("soak")
 class OperationsIT {
 
     @Test

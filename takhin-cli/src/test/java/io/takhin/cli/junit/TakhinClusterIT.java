@@ -78,7 +78,7 @@ class TakhinClusterIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void restartsNodesOneByOneAfterAllWereKilled() throws InterruptedException, ExecutionException {
         // Given
         TAKHIN.createTopic("outage", 1, Map.of("retention.ms", "-1"));

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,6 +166,7 @@ class MemberCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void namesWhatRemainsWhenALearnerWasAdded() {
         // Given
         var cli = new CliRun(cluster());
@@ -300,6 +302,7 @@ class MemberCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void reportsHowFarALongChangeIs() {
         // Given: a change that continues until its progress was polled three times
         var looks = new CountDownLatch(3);
@@ -330,6 +333,7 @@ class MemberCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void saysWhatARemovalWaitsFor() {
         // Given
         var looks = new CountDownLatch(2);

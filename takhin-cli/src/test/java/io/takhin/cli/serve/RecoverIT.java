@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the recovery commands say to scripts and on a terminal, as processes with the directory of a stopped node. */
+@Tag("long")
 class RecoverIT {
 
     private static final Pattern CLUSTER = Pattern.compile("\"clusterId\": ?\"([^\"]+)\"");

@@ -17,10 +17,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The REPL on a terminal, controlled with tmux. Its cluster is unreachable. */
+@Tag("long")
 class ReplIT {
 
     private static final String PROMPT = "127.0.0.1:1 (unreachable)>";

@@ -104,7 +104,7 @@ final class ConsistentCut {
             var before = cluster.metadata();
             var transactions = cluster.offsets(before, Part.TRANSACTIONS, holdMs);
             var groups = cluster.offsets(before, Part.GROUP_OFFSETS, 0);
-            // Nodes that don't know this step have no such topic either.
+            // Most clusters have no share groups.
             var shares = partitions(before, Part.SHARE_STATE).isEmpty()
                     ? new Offsets(List.of(), List.of())
                     : cluster.offsets(before, Part.SHARE_STATE, 0);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * one. Runs for 15 s, or {@code -Dtakhin.hostile=SECONDS}; {@code -Dtakhin.seed=N} repeats a run.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
-@Tag("extended")
+@Tag("soak")
 class HostileInputIT {
 
     /** On Linux, all of 127.0.0.0/8 is local. Clients at one address must not block others. */

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster stores restore points in a directory. */
+@Tag("long")
 class BackupIT {
 
     private static final int PARTITIONS = 4;
@@ -105,7 +106,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag("extended")
     void hasEachAcknowledgedRecordAfterTheClusterWasStoppedNodeByNode() throws Exception {
         var store = Files.createDirectory(directory.resolve("backup"));
         try (var cluster = new ClusterProcesses(directory.resolve("nodes"), 3)) {

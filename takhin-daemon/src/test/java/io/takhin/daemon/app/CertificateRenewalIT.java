@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Renewal of certificates without a restart. By default one node renews its certificate once; with
  * {@code -Dtakhin.renewals=PT10M} three nodes do so for that long, and one of them is killed.
  */
-@Tag("extended")
+@Tag("soak")
 class CertificateRenewalIT {
 
     private static final Duration LOAD = Duration.parse(System.getProperty("takhin.renewals", "PT0S"));

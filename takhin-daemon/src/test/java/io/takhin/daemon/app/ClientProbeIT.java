@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with good and bad listeners: the health and the metrics name exactly those at which a client fails. */
+@Tag("long")
 class ClientProbeIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -53,7 +54,7 @@ class ClientProbeIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void reportsRefusedConnectionsAndCertificateFilesThatCannotBeUsed() throws Exception {
         // Given
         var pair = KeyPairFiles.make(directory, "node");

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between real nodes: in a new cluster, and in one that was open before. */
-@Tag("extended")
+@Tag("long")
 class ClusterTlsIT {
 
     private static final Duration AWAIT_TIMEOUT = ClusterProcesses.AWAIT_TIMEOUT;

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Converts a standalone node to a cluster of one, with kills at several steps. Nothing may be lost. */
-@Tag("extended")
+@Tag("soak")
 class ConversionIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -285,7 +285,7 @@ class ConversionIT {
     }
 
     private static int convert(Path data, String... raftAndStep) throws IOException, InterruptedException {
-        var command = JavaCommand.of(InitMain.class, "-Xmx256m");
+        var command = JavaCommand.ofNode(InitMain.class, "-Xmx256m");
         command.add(data.toString());
         command.addAll(List.of(raftAndStep));
         var process = new ProcessBuilder(command).inheritIO().start();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** 400 bytes overwritten in an old segment of the partition's leader, while two nodes have good copies. */
-@Tag("extended")
+@Tag("long")
 class DamagedReplicaIT {
 
     private static final String TOPIC = "orders";

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kafka Connect in standalone mode, without its REST server, copies lines from a file to a topic and to another file.
  */
-@Tag("extended")
+@Tag("soak")
 class KafkaConnectIT {
 
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends {@link EdgeRequests} to Apache Kafka and to takhin, with the same heap. The differences are exactly the
  * documented ones.
  */
-@Tag("extended")
+@Tag("soak")
 class KafkaDifferencesIT {
     private static final Path PAGE = Path.of("..", "docs", "divergence.md");
     private static final String HEAP = "-Xmx384m";

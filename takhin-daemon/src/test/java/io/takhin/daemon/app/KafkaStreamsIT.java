@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka Streams counts words exactly once, with automatically created repartition and changelog topics. */
-@Tag("extended")
+@Tag("long")
 class KafkaStreamsIT {
 
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);

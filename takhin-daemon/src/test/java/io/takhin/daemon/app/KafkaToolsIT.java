@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's command line tools, each in a separate process with the options of its script. */
-@Tag("extended")
+@Tag("long")
 class KafkaToolsIT {
 
     private static final String TOOLS = "org.apache.kafka.tools.";
@@ -150,7 +150,7 @@ class KafkaToolsIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void consumeResetDescribeAndDeleteAShareGroup() throws Exception {
         // Given
         var tool = "org.apache.kafka.tools.consumer.group.ShareGroupCommand";

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's admin client and console tool change the members of a real cluster (KIP-853). */
-@Tag("extended")
+@Tag("soak")
 class KafkaVotersIT {
 
     private static final String QUORUM_TOOL = "org.apache.kafka.tools.MetadataQuorumCommand";

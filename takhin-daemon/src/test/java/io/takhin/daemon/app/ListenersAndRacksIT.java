@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three daemons in a rack each, with a plain listener and one with TLS: clients stay on the listener that they came
  * through, and consumers read from the replica in their rack.
  */
-@Tag("extended")
+@Tag("soak")
 class ListenersAndRacksIT {
 
     private static final int[] NODES = {1, 2, 3};

@@ -86,7 +86,7 @@ class ManyPartitionsIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void createsTenThousandTopicsOfOneRequest() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 1)) {
             // Given

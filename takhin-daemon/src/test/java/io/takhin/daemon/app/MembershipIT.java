@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes in a real cluster. */
-@Tag("extended")
+@Tag("long")
 class MembershipIT {
 
     private static final String TOPIC = "orders";

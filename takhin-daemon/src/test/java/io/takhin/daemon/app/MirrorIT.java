@@ -77,9 +77,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of one node mirrors another one. The tests share both, and use topics of their own. */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("long")
 class MirrorIT {
 
     private ClusterProcesses source;
@@ -477,7 +477,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void givesAFormerSourceTheOffsetsOfItsGroupsBackOrRefusesThePromotion() throws Exception {
         // Given consumer groups that have read an outdated topic here, one of them another topic too
         var topic = "m-back";
@@ -521,7 +520,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void refusesAPromotionWhileAGroupWithMembersHereLacksAnOffset() throws Exception {
         // Given a consumer group that reads another topic here
         var topic = "m-running";
@@ -574,7 +572,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void refusesAPromotionWhileAGroupThatHasCommittedHereLacksAnOffset() throws Exception {
         // Given a consumer group without members that has advanced here
         copyTenRecordsOf("m-assigned", "m-added");
@@ -592,7 +589,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void copiesTheOffsetsOfManyGroupsAndReportsOneThatWasDeletedAtTheSource() throws Exception {
         // Given
         var topics = List.of("m-many", "m-reset");
@@ -623,7 +619,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void copiesABacklogOfManyFetchesOverAKill() throws Exception {
         // Given
         var topic = "m-backlog";
@@ -692,7 +687,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void stopsWhenATombstoneExpiresDuringAPauseBecauseTheSourceLoweredItsRetention() throws Exception {
         // Given
         var topic = "m-tombstone";
@@ -725,7 +719,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     @SuppressWarnings("removal") // The transaction commits for a consumer group without a consumer.
     void reportsAGroupWithOffsetsInAnOpenTransaction() throws Exception {
         // Given
@@ -758,7 +751,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void reportsAGroupThatHasAdvancedAtTheSourceInAPromotedTopic() throws Exception {
         // Given a consumer group that reads a promoted and a mirrored topic
         for (var topic : List.of("m-promoted", "m-remaining")) {
@@ -828,7 +820,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void namesTheGroupsThatWouldRepeatRecordsOfOtherTopicsAndRefusesThosePromotions() throws Exception {
         // Given a consumer group whose input is promoted, and one that was tried here
         copyTenRecordsOf("m-first", "m-tried", "m-written");
@@ -853,7 +844,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void reportsAGroupWhoseNextRecordsRetentionHasDeletedOnlyHere() throws Exception {
         // Given
         var topic = "m-expired";
@@ -885,7 +875,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void copiesOffsetsInAForcedPromotionOfTopicsOfWhichOneIsGoneAtTheSource() throws Exception {
         // Given
         copyTenRecordsOf("m-kept", "m-dropped");
@@ -901,7 +890,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void reportsTheGroupsOfATopicThatWasRecreatedAtTheSource() throws Exception {
         // Given
         for (var topic : List.of("m-unchanged", "m-replaced")) {
@@ -929,7 +917,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void warnsOfAGroupThatIsAheadHereUnlessItRunsHere() throws Exception {
         // Given a consumer group that was tried here
         copyTenRecordsOf("m-source", "m-sink");
@@ -959,7 +946,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void findsThatACopyLacksPartitions() throws Exception {
         // Given
         var topic = "m-narrow";
@@ -983,7 +969,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void refusesAPromotionWhileTheSourceHasRecordsAboveItsHighWatermark() throws Exception {
         // Given
         var other = new MirrorRig(target, "stalled");
@@ -1068,7 +1053,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void copiesABatchThatIsLargerThanAnEntry() throws Exception {
         // Given
         var topic = "m-large";
@@ -1085,7 +1069,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void checksASourceAndRefusesItselfAndWrongPorts() throws Exception {
         // Given
         createTopic(there, "both", 1, Map.of());
@@ -1135,7 +1118,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void keepsAGapUnlessCompactionMayHaveRemovedTombstonesUnseen() throws Exception {
         for (long retentionMs : List.of(3_600_000L, 0L)) {
             // Given
@@ -1177,7 +1159,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void survivesASourceWithDamagedBatchesAndResponses() throws Exception {
         // Given batches of which each has another byte changed, and nearly all a matching checksum
         long seed = Long.getLong("takhin.seed", 1);
@@ -1288,7 +1269,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void holdsItsRateAndWaitsWhileASourceHasTooManyTransactionalProducers() throws Exception {
         // Given a source without an end, in which each batch opens a transaction
         var other = new MirrorRig(target, "endless");
@@ -1329,7 +1309,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void reportsRecordsThatWereLeftAtTheSourceWhenAPromotionIsRepeated() throws Exception {
         // Given a promotion that has ended after its first topic
         for (var topic : List.of("m-ahead", "m-after")) {
@@ -1353,7 +1332,6 @@ class MirrorIT {
     }
 
     @Test
-    @Tag("extended")
     void notesThatAPromotedTopicIsNotCopiedAgainAfterItsDeletion() throws Exception {
         // Given
         var topic = "m-rehearsed";

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications move from three nodes of Apache Kafka to three of takhin, after leaders were killed on both sides. */
-@Tag("extended")
+@Tag("long")
 class MirrorKafkaIT {
 
     private static final int KEYS = 20;

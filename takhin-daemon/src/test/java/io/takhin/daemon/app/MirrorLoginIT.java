@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mirrors log in at an Apache Kafka with TLS, SASL and ACLs, as a user who may only read. */
-@Tag("extended")
+@Tag("soak")
 class MirrorLoginIT {
 
     private static final String PASSWORD = "S3CRET";

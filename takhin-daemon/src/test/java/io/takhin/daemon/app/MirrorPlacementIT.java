@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mirror continues while its cluster grows from one node to four, which copies, splits and moves its data groups. */
-@Tag("extended")
+@Tag("soak")
 class MirrorPlacementIT {
 
     private static final int PARTITIONS = 6;

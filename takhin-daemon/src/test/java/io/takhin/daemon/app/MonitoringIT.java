@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard and the alert rules that are shipped, with a real Prometheus that scrapes a cluster under load. */
-@Tag("extended")
+@Tag("soak")
 class MonitoringIT {
 
     private static final Path SHIPPED = Path.of("..", "packaging", "monitoring");

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins with tokens of an identity provider, at both ports of a node that enforces permissions. */
+@Tag("long")
 class OidcIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -235,7 +236,6 @@ class OidcIT {
     }
 
     @Test
-    @Tag("long")
     void endsSessionsWithTheirTokenUnlessTheClientAuthenticatesAgain() throws Exception {
         // Given
         provider.lifetime(Duration.ofSeconds(8));
@@ -263,7 +263,6 @@ class OidcIT {
     }
 
     @Test
-    @Tag("long")
     void followsARotationAndEndsTheSessionsOfAWithdrawnKey() throws Exception {
         // Given
         try (var old = connect(provider.token("app"))) {
@@ -279,7 +278,6 @@ class OidcIT {
     }
 
     @Test
-    @Tag("extended")
     void startsWhileTheProviderIsDownAndKeepsItsKeysOverARestart(@TempDir Path data) throws Exception {
         try (var own = FakeProvider.start()) {
             // Given
@@ -323,7 +321,6 @@ class OidcIT {
     }
 
     @Test
-    @Tag("extended")
     void loadsNeitherItNorShareGroupsUntilTheyAreUsed(@TempDir Path data) throws Exception {
         // Given
         var classes = data.resolve("classes");

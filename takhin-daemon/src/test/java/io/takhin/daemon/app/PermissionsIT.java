@@ -75,7 +75,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures which permissions each admin method and each Kafka API needs, and compares them with the documentation:
  * every request is sent by a user who has all permissions but one.
  */
-@Tag("extended")
+@Tag("long")
 class PermissionsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Five daemons in racks of three, one and one. */
-@Tag("extended")
+@Tag("soak")
 class RackLossIT {
 
     private static final int[] NODES = {1, 2, 3, 4, 5};

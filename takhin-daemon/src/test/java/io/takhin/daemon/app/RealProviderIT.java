@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's client and the web UI log in at oidc-provider, a certified OpenID provider for Node.js. */
-@Tag("extended")
+@Tag("soak")
 @EnabledIf(
         value = "isInstalled",
         disabledReason = "needs: npm install --no-save --prefix takhin-daemon/target oidc-provider@8.8.1")

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's tool and admin client move replicas in a new cluster of four nodes (KIP-455). */
-@Tag("extended")
+@Tag("soak")
 class ReassignmentIT {
 
     private static final String TOOL = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";

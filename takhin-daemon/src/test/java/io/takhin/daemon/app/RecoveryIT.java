@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery of a cluster that has permanently lost its quorum. */
-@Tag("extended")
+@Tag("long")
 class RecoveryIT {
 
     @TempDir

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Open connections end on all nodes when the token, the password or the user that they logged in with is gone. */
-@Tag("extended")
+@Tag("long")
 class RevokedLoginsIT {
 
     private static final String PASSWORD = "correct horse";

@@ -51,10 +51,12 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The complete daemon in separate processes: start, shutdown by signals, and restart with all acknowledged records. */
+@Tag("long")
 class ServeIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * SIGTERM at random moments of a start and of a shutdown. {@code -Dtakhin.signals=N} sends more of them,
  * {@code -Dtakhin.seed=N} at the same moments again.
  */
-@Tag("extended")
+@Tag("soak")
 class ShutdownSignalIT {
 
     private static final int ROUNDS = Integer.getInteger("takhin.signals", 2);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of a cluster that was killed replays what came after its last snapshot. */
-@Tag("extended")
+@Tag("soak")
 class StartAfterKillIT {
 
     /** {@code -Dtakhin.topics=300} and {@code -Dtakhin.megabytes=300} measure. */

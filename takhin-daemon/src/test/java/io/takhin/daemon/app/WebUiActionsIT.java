@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Searches, downloads and changes in the web UI of one node. With -Dtakhin.screenshots=DIR it saves pictures. */
 @EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
-@Tag("extended")
+@Tag("soak")
 class WebUiActionsIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -9,13 +9,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Measures the CPU time that open tabs cost the node which serves them, in a cluster without other load. */
-@EnabledIfSystemProperty(named = "takhin.tabs", matches = "\\d+")
 @EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
-@Tag("long")
+@Tag("soak")
 class WebUiCostIT {
 
     private static final int TABS = Integer.getInteger("takhin.tabs", 10);

@@ -174,7 +174,7 @@ class WebUiIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void showsAMirrorAndThatItFails() throws Exception {
         // Given
         var mirror = new MirrorRig(cluster);
@@ -288,7 +288,7 @@ class WebUiIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void saysWhatIsUnreachableSinceWhenWhileALeaderIsDown() throws Exception {
         int leader = cluster.leader("metadata");
         int other = leader % 3 + 1;

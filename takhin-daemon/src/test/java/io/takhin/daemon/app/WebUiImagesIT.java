@@ -26,16 +26,19 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes the pictures of the web UI in the documentation. The last hour in them is generated, all else is real. */
-@EnabledIfSystemProperty(named = "takhin.images", matches = "write")
+/**
+ * Takes the pictures of the web UI; {@code -Dtakhin.images=write} replaces those in the documentation. The last hour in
+ * them is generated, all else is real.
+ */
 @EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
-@Tag("long")
+@Tag("soak")
 class WebUiImagesIT {
 
-    private static final Path IMAGES = Path.of("..", "docs", "images");
+    private static final Path IMAGES = "write".equals(System.getProperty("takhin.images"))
+            ? Path.of("..", "docs", "images")
+            : Path.of("target", "images");
     private static final int BYTES_MAX = 150_000;
     private static final int WIDTH = 1120;
     private static final int HEIGHT_MAX = 876;

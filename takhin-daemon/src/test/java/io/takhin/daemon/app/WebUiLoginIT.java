@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The web UI of a node that enforces permissions. */
 @EnabledIf(value = "io.takhin.daemon.browser.Chromium#isInstalled", disabledReason = Chromium.MISSING)
+@Tag("long")
 class WebUiLoginIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -192,7 +193,7 @@ class WebUiLoginIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void showsTheViewOfTheNextUserAfterALogout() {
         try (var tab = open("#/topics/orders-eu")) {
             // Given
@@ -210,7 +211,7 @@ class WebUiLoginIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void findsOneOfManyTopicsAtOnce() throws Exception {
         // Given
         for (int from = 0; from < TOPICS; from += BATCH) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf(
         value = "isInstalled",
         disabledReason = "A program is not installed: apt-get install chromium nginx-light openssl")
-@Tag("extended")
+@Tag("soak")
 class WebUiProxyIT {
 
     private static final Path NGINX = Path.of("/usr/sbin/nginx");

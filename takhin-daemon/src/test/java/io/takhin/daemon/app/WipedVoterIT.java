@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that lost its disk returns under its old id. */
-@Tag("extended")
+@Tag("long")
 class WipedVoterIT {
 
     private static final String TOPIC = "orders";

@@ -2,43 +2,35 @@ package io.takhin.daemon.backup;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.testing.Seeds;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@link BackupSimulation}. {@code -Dtakhin.seed=7} repeats one seed, {@code -Dtakhin.seeds=500} runs more. */
+@Tag("long")
 class BackupSimulationTest {
 
     private static final int INTERVALS = 50;
 
     @Test
-    @Timeout(180)
-    void everyRestorePointIsExactOrFailsItsVerification() {
-        run(Long.getLong("takhin.seed", 0), System.getProperty("takhin.seed") == null ? 12 : 1);
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "takhin.seeds", matches = "\\d+", disabledReason = "takes a second for each seed")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void alsoForHundredsOfSeeds() {
-        run(1000, Integer.getInteger("takhin.seeds"));
-    }
+    void everyRestorePointIsExactOrFailsItsVerification() {
+        // Given
+        var seeds = Seeds.byDefault(0, 12);
+        var restored = new LongAdder();
 
-    private static void run(long first, int seeds) {
-        long restored = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                restored += new BackupSimulation(seed, new MemoryStore(), SimulatedCluster.Bug.NONE).run(INTERVALS);
-            } catch (IOException | RuntimeException | AssertionError e) {
-                throw new AssertionError("repeat with -Dtakhin.seed=" + seed + ": " + e.getMessage(), e);
-            }
-        }
-        System.out.println(seeds + " seeds, " + restored + " restore points compared");
-        assertTrue(restored > 15L * seeds, "too few restore points were compared: " + restored);
+        // When
+        seeds.forEach(seed ->
+                restored.add(new BackupSimulation(seed, new MemoryStore(), SimulatedCluster.Bug.NONE).run(INTERVALS)));
+
+        // Then
+        assertTrue(restored.sum() > 15L * seeds.count(), "too few restore points were compared: " + restored);
     }
 
     @ParameterizedTest

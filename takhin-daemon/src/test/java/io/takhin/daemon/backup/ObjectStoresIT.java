@@ -25,7 +25,7 @@ import uk.org.webcompere.systemstubs.jupiter.SystemStubsExtension;
 import uk.org.webcompere.systemstubs.properties.SystemProperties;
 
 /** Runs {@link BackupSimulation} against real servers for S3's protocol. Each is skipped unless it is on the PATH. */
-@Tag("extended")
+@Tag("soak")
 @ExtendWith(SystemStubsExtension.class)
 class ObjectStoresIT {
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.testing.Tally;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -35,6 +36,7 @@ class CrashIT {
             for (int id : NodeProcesses.IDS) {
                 nodes.awaitLine(id, "ready");
             }
+            System.out.println("seed " + SEED);
             var random = new Random(SEED);
 
             // When
@@ -51,9 +53,7 @@ class CrashIT {
             nodes.end();
 
             // Then
-            long acknowledged = nodes.verify("seed " + SEED);
-            System.out.println("seed " + SEED + ", " + FAULTS + " faults: " + acknowledged
-                    + " acknowledged records are there once");
+            Tally.print(FAULTS, nodes.verify("seed " + SEED));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.daemon.DiskImages;
 import io.takhin.testing.SmallDisks;
+import io.takhin.testing.Tally;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,20 +18,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three producing nodes in separate processes, each with a disk of its own that becomes full to the last byte, hangs,
  * or loses what was not synced. {@code -Dtakhin.seed} and {@code -Dtakhin.faults} change the seed and the number of
- * random faults; {@code -Dtakhin.hang=true} adds a disk that hangs for longer than a build should.
+ * random faults.
  */
-@Tag("extended")
+@Tag("long")
 class DiskFaultsIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 42);
-    private static final int FAULTS = Integer.getInteger("takhin.faults", 3);
+    private static final int FAULTS = Integer.getInteger("takhin.faults", 6);
     private static final int DISK_MIB = 192;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(150);
 
@@ -43,6 +43,7 @@ class DiskFaultsIT {
     @Test
     @Timeout(value = 5, unit = TimeUnit.HOURS)
     void eachNodeReturnsByItselfAndNothingIsLost() throws Exception {
+        System.out.println("seed " + SEED);
         var random = new Random(SEED);
         try (var disks = new DiskImages(directory.resolve("images"));
                 var nodes = new NodeProcesses(directory)) {
@@ -55,7 +56,8 @@ class DiskFaultsIT {
                 Collections.shuffle(ids, random);
                 var affected = ids.subList(0, 1 + fault % NodeProcesses.IDS.size());
                 elapse(Duration.ofMillis(random.nextInt(1500)));
-                if (random.nextBoolean()) {
+                // Six faults have both kinds on one, two and all nodes.
+                if (fault % 2 == 1) {
                     fill(nodes, affected, Duration.ofMillis(random.nextInt(6000)));
                 } else {
                     losePower(nodes, disks, affected);
@@ -65,14 +67,12 @@ class DiskFaultsIT {
             nodes.end();
 
             // Then
-            long acknowledged = nodes.verify("seed " + SEED);
-            System.out.println("seed " + SEED + ", " + FAULTS + " faults of disks: " + acknowledged
-                    + " acknowledged records are there once");
+            Tally.print(FAULTS, nodes.verify("seed " + SEED));
         }
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "takhin.hang", matches = "true")
+    @Tag("soak")
     void entriesOnADiskThatHangsDoNotCountForAMajority() throws Exception {
         try (var disks = new DiskImages(directory.resolve("images"));
                 var nodes = new NodeProcesses(directory)) {

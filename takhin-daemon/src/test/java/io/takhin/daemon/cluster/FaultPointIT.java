@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.testing.Tally;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * trimmed and deleted. {@code -Dtakhin.points=all} tests all steps, {@code -Dtakhin.rounds} repeats them, and any other
  * value is a single {@link FaultPoint}.
  */
-@Tag("extended")
+@Tag("long")
 class FaultPointIT {
 
     private static final int VICTIM = 3;
@@ -98,7 +99,7 @@ class FaultPointIT {
             nodes.end();
 
             // Then
-            assertTrue(nodes.verify("points " + points()) > 0);
+            Tally.print(points().size(), nodes.verify("points " + points()));
         }
     }
 

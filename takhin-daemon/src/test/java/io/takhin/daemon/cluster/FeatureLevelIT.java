@@ -12,10 +12,12 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Feature levels in a cluster. */
+@Tag("long")
 class FeatureLevelIT {
 
     private static final Duration TIMEOUT = RaftCluster.AWAIT_TIMEOUT;

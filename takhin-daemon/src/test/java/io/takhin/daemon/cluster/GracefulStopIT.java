@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are stopped while the others stop as well. {@code -Dtakhin.rounds} repeats the test. */
+@Tag("long")
 class GracefulStopIT {
 
     private static final int ROUNDS = Integer.getInteger("takhin.rounds", 1);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The effect of leadership transfers on clients. */
 @Timeout(120)
-@Tag("extended")
+@Tag("long")
 class HandOverIT {
 
     @TempDir

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes that are started with another node's directory, an old one, or at another address, while the cluster keeps
  * working.
  */
+@Tag("long")
 class IdentityIT {
 
     private static final String OTHER_CLUSTER = "b3RoZXItdGFraGluLWNsdXN0";

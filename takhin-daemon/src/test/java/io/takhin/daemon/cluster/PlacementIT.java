@@ -53,7 +53,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters with more nodes than replicas, in one JVM. */
-@Tag("extended")
+@Tag("long")
 class PlacementIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -544,7 +544,10 @@ class PlacementIT {
                 .add(new MembersAdd.Request(String.valueOf(id), node.raft(), false, false, false), TIMEOUT);
     }
 
-    /** Waits until each partition has three replicas, and the nodes have about equally many data groups. */
+    /**
+     * Waits until each partition has three replicas, the nodes have about equally many data groups, and no move is in
+     * progress.
+     */
     private static void awaitPlaced(RaftCluster cluster, TopicState topic, int nodes) {
         RaftFixture.await("data groups on " + nodes + " nodes", TIMEOUT, () -> {
             var control = cluster.node(2).metadata().control();
@@ -559,10 +562,16 @@ class PlacementIT {
                     count.values().stream().mapToInt(Integer::intValue).min().orElse(0);
             return count.size() == nodes
                     && most - least <= 1
+                    && count.keySet().stream().allMatch(id -> hostsOnly(cluster.node(id), count.get(id)))
                     && topic.partitions()
                             .map(partition -> replicas(cluster, partition))
                             .allMatch(replicas -> replicas.size() == 3 && wanted.contains(replicas));
         });
+    }
+
+    /** A node deletes a replica only after its move has ended. */
+    private static boolean hostsOnly(RaftBackend node, int dataGroups) {
+        return node.localRaftGroups().data().size() == dataGroups;
     }
 
     private static List<Integer> replicas(RaftCluster cluster, PartitionId partition) {

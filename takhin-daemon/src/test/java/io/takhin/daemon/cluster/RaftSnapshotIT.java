@@ -91,7 +91,7 @@ class RaftSnapshotIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void keepsTheRaftLogBoundedWhileAFollowerIsDead() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1, RaftFixture.withFrequentSnapshots())) {
             // Given

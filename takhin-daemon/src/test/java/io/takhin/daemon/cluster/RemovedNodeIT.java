@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A removed node that continues to run, with an identity and a certificate that were valid. */
 @Timeout(120)
+@Tag("long")
 class RemovedNodeIT {
 
     /** What the clocks advance with each request, so that members need not be waited for half a minute. */

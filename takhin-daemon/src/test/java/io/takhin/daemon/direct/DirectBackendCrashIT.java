@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills a backend's process repeatedly and checks that all acknowledged changes survive. More rounds:
- * {@code -Dtakhin.crash.rounds=100}; repeat a run: {@code -Dtakhin.crash.seed=N}.
+ * {@code -Dtakhin.crash.rounds=100}; repeat a run: {@code -Dtakhin.seed=N}.
  */
-@Tag("extended")
+@Tag("long")
 class DirectBackendCrashIT {
 
     private static final int ROUNDS = Integer.getInteger("takhin.crash.rounds", 3);
-    private static final long SEED = Long.getLong("takhin.crash.seed", System.nanoTime() & 0xFFFF);
+    private static final long SEED = Long.getLong("takhin.seed", 1);
 
     @TempDir
     Path directory;
@@ -50,7 +50,7 @@ class DirectBackendCrashIT {
         var random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {
             // Given
-            var where = "flush " + flush + ", round " + round + ", rerun with -Dtakhin.crash.seed=" + SEED;
+            var where = "flush " + flush + ", round " + round + ", rerun with -Dtakhin.seed=" + SEED;
             long seed = random.nextInt(1, 1 << 20);
             int lines = 1 + random.nextInt(1200);
 
@@ -65,7 +65,7 @@ class DirectBackendCrashIT {
 
     private void runAndKill(String flush, long seed, int lines) throws IOException, InterruptedException {
         var errors = directory.resolve("stderr");
-        var command = JavaCommand.of(CrashChild.class, "-Xmx256m");
+        var command = JavaCommand.ofNode(CrashChild.class, "-Xmx256m");
         command.addAll(List.of(directory.resolve("data").toString(), String.valueOf(seed), flush));
         var process = new ProcessBuilder(command).redirectError(errors.toFile()).start();
         try (var output = process.inputReader()) {

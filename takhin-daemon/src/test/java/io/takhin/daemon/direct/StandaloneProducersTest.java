@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,6 +180,7 @@ class StandaloneProducersTest {
     }
 
     @Test
+    @Tag("long")
     void delaysNewProducersUntilOthersHaveBeenIdleForFifteenMinutes() throws Exception {
         // Given
         producerBytes = 2000;

@@ -40,6 +40,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -91,6 +92,7 @@ class KafkaClientsIT {
     }
 
     @Test
+    @Tag("long")
     void completesALongPollWhenARecordArrives() throws Exception {
         // Given
         var partition = new TopicPartition("waited-for", 0);

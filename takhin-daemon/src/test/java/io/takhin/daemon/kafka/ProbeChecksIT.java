@@ -59,6 +59,7 @@ import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -68,6 +69,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The checks of the client probe for coordinators and transactions, on a node with an open transaction. */
 @ParameterizedClass
 @EnumSource(KafkaTestNode.Kind.class)
+@Tag("long")
 class ProbeChecksIT {
 
     @Parameter

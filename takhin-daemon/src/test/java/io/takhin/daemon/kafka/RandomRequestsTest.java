@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Handles well-formed requests of every API and version whose values make no sense together: each must have a response
  * of Kafka's, not an internal error. {@code -Dtakhin.fuzz.requests=N} sets the number of requests for each version,
- * {@code -Dtakhin.fuzz.seed=S} the seed.
+ * {@code -Dtakhin.seed=S} the seed.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 @ParameterizedClass
@@ -63,7 +63,7 @@ class RandomRequestsTest {
     @TempDir
     private Path data;
 
-    private final long seed = Long.getLong("takhin.fuzz.seed", 20_261_220);
+    private final long seed = Long.getLong("takhin.seed", 20_261_220);
     private final Random random = new Random(seed);
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 

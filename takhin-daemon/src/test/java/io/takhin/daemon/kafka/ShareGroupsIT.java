@@ -66,6 +66,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Share groups (KIP-932) with Kafka's clients on one node. Each test has a topic and a share group of its name. */
+@Tag("long")
 class ShareGroupsIT {
 
     private static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
@@ -130,7 +131,7 @@ class ShareGroupsIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void keepsARenewedRecordWithItsMemberBeyondTheLockDuration() throws Exception {
         // Given
         var lock = Duration.ofSeconds(4);
@@ -315,7 +316,7 @@ class ShareGroupsIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void continuesAfterTheCompactionOfRecordsThatAFormerLeaderHadLocked() throws Exception {
         // Given: each record has a segment
         var topic = name + "-compacted";

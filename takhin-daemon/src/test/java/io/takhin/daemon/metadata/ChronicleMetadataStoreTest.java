@@ -170,7 +170,7 @@ class ChronicleMetadataStoreTest extends MetadataStoreContractTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("long")
     void storesManyTopicsOfTheMaximumSize() throws Exception {
         // Given
         MetadataImage image;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class MonitoringFilesTest {
     }
 
     @Test
+    @Tag("long")
     void firesEachAlertWhenItsCauseIsThereAndNoneWithout() throws IOException, InterruptedException {
         // Given
         assumeTrue(Promtool.isInstalled(), "promtool is not installed: apt-get install prometheus");

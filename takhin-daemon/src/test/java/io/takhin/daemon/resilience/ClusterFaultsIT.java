@@ -12,6 +12,7 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
 import io.takhin.testing.SmallDisks;
+import io.takhin.testing.Tally;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,16 +38,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Daemons in separate processes, real Kafka clients, and faults at random moments. {@code -Dtakhin.seed} determines the
- * order of the faults, {@code -Dtakhin.faults} their number and {@code -Dtakhin.nodes} the number of nodes.
- * {@code -Dtakhin.kinds} is a list of {@link Faults.Kind}, or {@code all}. {@code -Dtakhin.requestTimeout} is the
- * request.timeout.ms of the last producer. Writes the table for docs/reliability.md to target/faults.md.
+ * order of the faults, {@code -Dtakhin.faults} their number (by default one of each kind) and {@code -Dtakhin.nodes}
+ * the number of nodes. {@code -Dtakhin.kinds} is a list of {@link Faults.Kind}, or {@code all}.
+ * {@code -Dtakhin.requestTimeout} is the request.timeout.ms of the last producer. Writes the table for
+ * docs/reliability.md to target/faults.md.
  */
-@Tag("extended")
 @ExtendWith(OneAtATime.class)
+@Tag("long")
 class ClusterFaultsIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);
-    private static final int FAULTS = Integer.getInteger("takhin.faults", 6);
+    private static final int FAULTS = Integer.getInteger("takhin.faults", kinds().size());
     private static final int NODES = Integer.getInteger("takhin.nodes", 3);
     private static final int REQUEST_TIMEOUT_MS = Integer.getInteger("takhin.requestTimeout", 10_000);
     private static final int DISK_MIB = 1024;
@@ -121,6 +123,7 @@ class ClusterFaultsIT {
             System.out.println(
                     what(done) + ": " + records + ", " + register.history().reads() + " reads and "
                             + register.history().acknowledgedWrites() + " writes of the register");
+            Tally.print(FAULTS, records.acknowledged());
             var table = table(othersPausesMs, lastPausesMs);
             System.out.print(table);
             Files.createDirectories(TABLE.getParent());
@@ -160,6 +163,7 @@ class ClusterFaultsIT {
             var first = new Faults(cluster, MixedClients.ORDERS, SEED, Set.of(Faults.Kind.CUT_LEADERS));
             var others = new Faults(cluster, MixedClients.ORDERS, SEED, kinds());
             long end = System.nanoTime() + DURATION.toNanos();
+            int injected = 0;
             for (var faults = first; System.nanoTime() - end < 0; faults = others) {
                 betweenFaults.lock();
                 try {
@@ -167,6 +171,7 @@ class ClusterFaultsIT {
                 } finally {
                     betweenFaults.unlock();
                 }
+                injected++;
                 changes.check();
             }
             changes.close();
@@ -182,6 +187,7 @@ class ClusterFaultsIT {
                 assertTrue(verified.identical(), verified::toString);
                 assertTrue(verified.groups().size() > 2, "the data group was not split");
             }
+            Tally.print(injected, clients.acknowledged());
         } finally {
             System.out.print(stalls.table());
             stalls.write("seed " + SEED, directory, STALLS);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that was cut off, or paused, while others continued without it reports nothing that is outdated. */
-@Tag("extended")
+@Tag("long")
 class DeposedLeaderIT {
 
     private static final String TOPIC = "register";

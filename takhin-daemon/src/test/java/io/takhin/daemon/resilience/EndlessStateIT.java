@@ -70,7 +70,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that create long-lived state without end don't crash a node, and others are served all along. */
-@Tag("extended")
+@Tag("soak")
 class EndlessStateIT {
 
     private static final List<String> NODE =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.testing.Tally;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +86,7 @@ class ExactlyOnceIT {
                 System.out.println(what(done) + ": " + sent.size() + " records, "
                         + (first.commits() + second.commits()) + " transactions, begun anew: "
                         + first.failures() + second.failures());
+                Tally.print(KILLS, sent.size());
             }
         }
     }

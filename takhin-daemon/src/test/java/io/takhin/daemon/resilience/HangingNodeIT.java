@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("extended")
+@Tag("soak")
 class HangingNodeIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

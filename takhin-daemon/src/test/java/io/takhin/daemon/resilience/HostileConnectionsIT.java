@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of the node. All clients at another address are served in time, and the node needs no more memory afterwards. Runs
  * for 15 s, or {@code -Dtakhin.hostile=SECONDS}.
  */
-@Tag("extended")
+@Tag("soak")
 class HostileConnectionsIT {
 
     private static final String TOPIC = "orders";

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Requests that once crashed every node, through the Kafka listener and the admin listener: each is refused, and a
  * producer notices nothing.
  */
-@Tag("extended")
+@Tag("soak")
 class HostileRequestsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All {@link Attackers} at once on three nodes that enforce permissions, while a user produces. They must not delay the
  * producer by 2 s. Runs for 10 s, or {@code -Dtakhin.attacks=SECONDS}; {@code -Dtakhin.seed} changes the seed.
  */
-@Tag("extended")
+@Tag("soak")
 class HostileUsersIT {
 
     static final String TOPIC = "orders";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Records of 64 MiB on three nodes with the default heap of a small machine. */
-@Tag("extended")
+@Tag("soak")
 class LargeBatchesIT {
 
     static final int VALUE_BYTES = 64 << 20;

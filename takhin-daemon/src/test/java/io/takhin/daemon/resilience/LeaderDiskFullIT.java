@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Something else fills the disk of the leader, while the other nodes have free space. */
-@Tag("extended")
+@Tag("soak")
 class LeaderDiskFullIT {
 
     private static final String TOPIC = "orders";

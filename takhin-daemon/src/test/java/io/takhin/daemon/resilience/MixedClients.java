@@ -143,6 +143,11 @@ final class MixedClients implements AutoCloseable {
         }
     }
 
+    /** The number of acknowledged records that {@link #check} compares one by one. */
+    int acknowledged() {
+        return orders.acknowledged().size();
+    }
+
     private static int count(FollowingReader reader) {
         return reader.values().stream().mapToInt(List::size).sum();
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * feature level is raised, while producers, a consumer group and transactions work and topics change.
  * {@code -Dtakhin.orders=all} tries every order of the nodes; a build tries one.
  */
-@Tag("extended")
+@Tag("long")
 class MixedReleasesIT {
 
     private static final int PARTITIONS = 3;

@@ -22,13 +22,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This release beside one that has the next feature level. Takes more than a minute, so it runs only on request. */
-@EnabledIfSystemProperty(named = "takhin.next", matches = "true")
-@Tag("long")
+/** This release beside one that has the next feature level. */
+@Tag("soak")
 class NextReleaseIT {
 
     private static final int NEXT = FeatureLevel.NEWEST + 1;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Producers without idempotence send more at once than a node queues. It must read more slowly: refused records would
  * be sent again after later ones, or be lost with {@code acks=0}.
  */
-@Tag("extended")
+@Tag("soak")
 class ProduceOrderIT {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);

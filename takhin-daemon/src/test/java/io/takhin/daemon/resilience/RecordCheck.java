@@ -108,9 +108,14 @@ final class RecordCheck {
         return problems.subList(0, Math.min(PROBLEMS_MAX, problems.size()));
     }
 
+    /** The number of acknowledged records. */
+    long acknowledged() {
+        return producers.stream().mapToLong(one -> one.acknowledged().size()).sum();
+    }
+
     @Override
     public String toString() {
-        return producers.stream().mapToLong(one -> one.acknowledged().size()).sum() + " of "
+        return acknowledged() + " of "
                 + producers.stream().mapToLong(one -> one.sent().size()).sum() + " records acknowledged, "
                 + producers.stream().mapToLong(one -> one.failures().size()).sum() + " failed";
     }

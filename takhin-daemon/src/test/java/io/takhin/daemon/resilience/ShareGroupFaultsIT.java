@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @ExtendWith(OneAtATime.class)
+@Tag("long")
 class ShareGroupFaultsIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);
@@ -41,7 +42,6 @@ class ShareGroupFaultsIT {
     }
 
     @Test
-    @Tag("extended")
     void keepsAcknowledgementsWhenALeaderIsKilled() throws Exception {
         check(3, (cluster, workers) -> {
             try (var admin = cluster.admin(1)) {
@@ -57,7 +57,7 @@ class ShareGroupFaultsIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void keepsAcknowledgementsOverCrashesAndTransfers() throws Exception {
         check(3, (cluster, workers) -> {
             var kinds = EnumSet.of(
@@ -70,7 +70,7 @@ class ShareGroupFaultsIT {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("soak")
     void keepsAcknowledgementsWhileDataGroupsSplitAndMove() throws Exception {
         check(1, (cluster, workers) -> {
             var changes =

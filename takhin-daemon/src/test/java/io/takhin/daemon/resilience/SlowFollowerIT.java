@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that is awake a tenth of the time, and then nodes that are killed all at once, while records come in. */
-@Tag("extended")
+@Tag("soak")
 class SlowFollowerIT {
 
     private static final String TOPIC = "orders";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.testing.Tally;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * repartition topic and a state store, while leaders are killed. {@code -Dtakhin.seed} and {@code -Dtakhin.faults}
  * choose other kills, and more.
  */
-@Tag("extended")
+@Tag("soak")
 class StreamsGroupsIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);
@@ -86,7 +87,7 @@ class StreamsGroupsIT {
                         results.stream()
                                 .filter(result -> result.startsWith(key + "="))
                                 .toList()));
-                System.out.println(results.size() + " records, " + KILLS + " kills");
+                Tally.print(KILLS, results.size());
             }
         }
     }

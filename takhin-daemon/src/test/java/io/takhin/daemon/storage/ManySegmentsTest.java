@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures the cost of many segments; run with {@code -Dtakhin.segments=100000}. */
-@EnabledIfSystemProperty(named = "takhin.segments", matches = "[0-9]+")
+/** Measures the cost of many segments; {@code -Dtakhin.segments} is their number. */
+@Tag("soak")
 class ManySegmentsTest {
 
     private static final int PARTITIONS = 100;
@@ -36,7 +36,7 @@ class ManySegmentsTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void needMoreFilesThanAProcessCanOpen() throws Exception {
         // Given
-        int segments = Integer.getInteger("takhin.segments") / PARTITIONS;
+        int segments = Integer.getInteger("takhin.segments", 25_000) / PARTITIONS;
         try (var store = new TestStore(temporary.resolve("logs"))) {
             var topic =
                     store.create("t", PARTITIONS, Map.of("internal.segment.bytes", "80", "index.interval.bytes", "0"));

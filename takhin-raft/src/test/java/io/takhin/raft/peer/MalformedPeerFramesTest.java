@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Malformed frames from an admitted node: random bytes, valid headers with random bodies, and valid requests of every
  * kind with changed bytes, truncated or extended. They are addressed to one Raft group; another one on the same server
  * has to keep committing entries and answering messages. {@code -Dtakhin.fuzz.frames=N} sends N of them,
- * {@code -Dtakhin.fuzz.seed=S} those of another seed.
+ * {@code -Dtakhin.seed=S} those of another seed.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 class MalformedPeerFramesTest {
@@ -131,7 +131,7 @@ class MalformedPeerFramesTest {
     @Test
     void noFrameHarmsAnyConnectionButItsOwn() throws Exception {
         // Given
-        long seed = Long.getLong("takhin.fuzz.seed", 20_261_220);
+        long seed = Long.getLong("takhin.seed", 20_261_220);
         int frames = Integer.getInteger("takhin.fuzz.frames", FRAMES_DEFAULT);
         var random = new Random(seed);
         var requests = requests();

@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import java.time.Duration;
-import java.util.Random;
+import io.takhin.testing.Seeds;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,8 +22,7 @@ import org.slf4j.LoggerFactory;
  * raised feature level and a data group that is split, on virtual time: those at the same index are equal after every
  * event, and all that was acknowledged is there once.
  *
- * <p>Each build simulates the same clusters, {@code -Dtakhin.simulation=PT2H} others for longer, and
- * {@code -Dtakhin.seed=N} one cluster again.
+ * <p>Each of the {@link Seeds} is one cluster.
  */
 @Tag("long")
 class ReplicaSimulationTest {
@@ -50,27 +48,17 @@ class ReplicaSimulationTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void replicasStayEqualAndLoseNothingWhateverHappens() {
-        var given = Long.getLong("takhin.seed");
-        var time = System.getProperty("takhin.simulation");
-        if (given != null) {
-            simulate(given, PlantedBug.NONE);
-        } else if (time != null) {
-            simulate(new Random().nextInt(1_000_000_000), Duration.parse(time));
-        } else {
-            int handoverSteps = IntStream.rangeClosed(1, CLUSTERS)
-                    .map(seed -> simulate(seed, PlantedBug.NONE))
-                    .sum();
-            assertTrue(handoverSteps > CLUSTERS, handoverSteps + " partitions changed their data group");
-        }
-    }
+        // Given
+        var seeds = Seeds.byDefault(1, CLUSTERS);
+        var handoverSteps = new LongAdder();
 
-    private static void simulate(long firstSeed, Duration time) {
-        long end = System.nanoTime() + time.toNanos();
-        long seed = firstSeed;
-        while (System.nanoTime() - end < 0) {
-            simulate(seed++, PlantedBug.NONE);
-        }
-        System.out.println((seed - firstSeed) + " clusters simulated, from seed " + firstSeed);
+        // When
+        seeds.forEach(seed -> handoverSteps.add(simulate(seed, PlantedBug.NONE)));
+
+        // Then: a few clusters may have no handover
+        assertTrue(
+                seeds.count() < CLUSTERS || handoverSteps.sum() > seeds.count(),
+                handoverSteps + " partitions changed their data group");
     }
 
     @ParameterizedTest
@@ -87,14 +75,10 @@ class ReplicaSimulationTest {
     /** Returns how often partitions changed their data group. */
     private static int simulate(long seed, PlantedBug bug) {
         var cluster = new SimulatedCluster(seed, bug);
-        try {
-            for (int n = 0; n < STEPS; n++) {
-                cluster.step();
-            }
-            cluster.settle();
-            return cluster.handoverSteps();
-        } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("-Dtakhin.seed=" + seed + ": " + e.getMessage(), e);
+        for (int n = 0; n < STEPS; n++) {
+            cluster.step();
         }
+        cluster.settle();
+        return cluster.handoverSteps();
     }
 }

@@ -7,9 +7,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.takhin.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +25,7 @@ import org.slf4j.LoggerFactory;
  * Clusters of real backends on virtual time, with a simulated network, disks and Raft. {@link Scenario} describes what
  * happens to them; {@link Clients}, {@link Operator} and {@link HealthObserver} check one invariant each.
  *
- * <p>Each build simulates the same clusters. {@code -Dtakhin.seeds=500} simulates more, from
- * {@code -Dtakhin.firstSeed}, and reports all that fail. {@code -Dtakhin.seed=N} simulates one again and prints what
- * happens, with the logs of its nodes.
+ * <p>If the {@link Seeds} are a single one, the test prints what happens, with the logs of the nodes.
  */
 @Tag("long")
 class PlacementSimulationTest {
@@ -46,29 +44,14 @@ class PlacementSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void clustersLoseNothingReportTheTruthAndAreRepairedByTheirAdvice() {
         // Given
-        var given = Long.getLong("takhin.seed");
-        long first = given != null ? given : Long.getLong("takhin.firstSeed", 1);
-        int clusters = given != null ? 1 : Integer.getInteger("takhin.seeds", CLUSTERS);
+        var seeds = Seeds.byDefault(1, CLUSTERS);
         var counts = new TreeMap<String, Integer>();
-        var failures = new ArrayList<AssertionError>();
 
-        // When
-        for (long seed = first; seed < first + clusters; seed++) {
-            try {
-                simulate(seed, PlantedBug.NONE, WHOLE_LIFE, given != null)
-                        .counts()
-                        .forEach((what, count) -> counts.merge(what, count, Integer::sum));
-            } catch (AssertionError e) {
-                System.out.println(e.getMessage().lines().findFirst().orElseThrow());
-                failures.add(e);
-            }
-        }
-
-        // Then
-        System.out.println(clusters + " clusters from seed " + first + ", " + failures.size() + " failed: " + counts);
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
+        // When, Then
+        seeds.forEach(seed -> simulate(seed, PlantedBug.NONE, WHOLE_LIFE, seeds.count() == 1)
+                .counts()
+                .forEach((what, count) -> counts.merge(what, count, Integer::sum)));
+        System.out.println(seeds + ": " + counts);
     }
 
     @Test
@@ -113,7 +96,7 @@ class PlacementSimulationTest {
             cluster.counts().put("virtual seconds", (int) (loop.nowMs() / 1000));
             return cluster;
         } catch (AssertionError e) {
-            throw new AssertionError("-Dtakhin.seed=" + seed + ": " + e.getMessage() + "\n" + cluster, e.getCause());
+            throw new AssertionError(e.getMessage() + "\n" + cluster, e.getCause());
         } finally {
             logger.detachAppender(appender);
             logger.setAdditive(true);

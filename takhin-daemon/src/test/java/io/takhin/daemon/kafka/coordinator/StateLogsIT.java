@@ -25,6 +25,7 @@ import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests how rejections of a coordinator's log are reported to Kafka's runtime. */
 @ParameterizedClass
 @EnumSource(KafkaTestNode.Kind.class)
+@Tag("long")
 class StateLogsIT {
 
     private static final TopicPartition NAME = new TopicPartition("__consumer_offsets", 0);

@@ -35,9 +35,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Sends malformed frames while a producer and a consumer continue: random bytes, valid headers with random bodies, and
  * valid requests that are modified, truncated or extended. All connections and memory must be released.
- * {@code -Dtakhin.fuzz.frames=N} sets the number of frames, {@code -Dtakhin.fuzz.seed=S} the seed.
+ * {@code -Dtakhin.fuzz.frames=N} sets the number of frames, {@code -Dtakhin.seed=S} the seed.
  */
-@Tag("extended")
+@Tag("soak")
 @ParameterizedClass
 @EnumSource(KafkaTestNode.Kind.class)
 class MalformedFramesIT {
@@ -62,7 +62,7 @@ class MalformedFramesIT {
     @Timeout(value = 4, unit = TimeUnit.HOURS)
     void malformedFramesAffectOnlyTheirOwnConnection() throws Exception {
         // Given
-        long seed = Long.getLong("takhin.fuzz.seed", 20_261_122);
+        long seed = Long.getLong("takhin.seed", 20_261_122);
         int frames = Integer.getInteger("takhin.fuzz.frames", FRAMES_DEFAULT);
         var random = new Random(seed);
         try (var node = KafkaTestNode.start(data, kind);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Parses requests of every API and version with modified, removed or inserted bytes. Each must be parsed or rejected
  * with one type of exception, and never create more objects than its length and the limits allow.
- * {@code -Dtakhin.fuzz=N} sets the number of requests, {@code -Dtakhin.fuzz.seed=S} the seed.
+ * {@code -Dtakhin.fuzz=N} sets the number of requests, {@code -Dtakhin.seed=S} the seed.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 class RequestParserFuzzTest {
@@ -142,7 +142,7 @@ class RequestParserFuzzTest {
     @Test
     void parsesOrRejectsEveryRequestWithinItsMemoryLimit() {
         // Given
-        long seed = Long.getLong("takhin.fuzz.seed", 20_261_122);
+        long seed = Long.getLong("takhin.seed", 20_261_122);
         int cases = Integer.getInteger("takhin.fuzz", CASES_DEFAULT);
         var random = new Random(seed);
         var parser = parser();

@@ -34,6 +34,7 @@ import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 import org.apache.kafka.common.requests.SaslHandshakeResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logins with PLAIN at a listener with one network thread, with passwords that are checked when a test says so. */
@@ -185,6 +186,7 @@ class SaslLoginTest {
     }
 
     @Test
+    @Tag("long")
     void slowsDownGuessesWithPlain() throws Exception {
         for (int i = 0; i < FAST_FAILURES; i++) {
             try (var client = connect("PLAIN")) {
@@ -200,6 +202,7 @@ class SaslLoginTest {
     }
 
     @Test
+    @Tag("long")
     void slowsDownGuessesWithScramWhateverElseTheMessageContains() throws Exception {
         for (int i = 0; i < FAST_FAILURES; i++) {
             try (var client = connect("SCRAM-SHA-256")) {

@@ -6,15 +6,17 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.apache.kafka.clients.consumer.internals.ShareAcquireMode.BATCH_OPTIMIZED;
 import static org.apache.kafka.clients.consumer.internals.ShareAcquireMode.RECORD_LIMIT;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.daemon.kafka.share.ShareSimulation.Member;
+import io.takhin.testing.Seeds;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -112,12 +114,9 @@ class ShareSimulationTest {
     }
 
     @Test
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
     void deliversEachRecordUntilItIsDoneInRandomHistories() {
-        long first = Long.getLong("takhin.seed", 0);
-        int seeds = Long.getLong("takhin.seed") == null ? Integer.getInteger("takhin.seeds", 60) : 1;
-        for (long seed = first; seed < first + seeds; seed++) {
-            run(seed);
-        }
+        Seeds.byDefault(0, 60).forEach(ShareSimulationTest::run);
     }
 
     /**
@@ -131,7 +130,7 @@ class ShareSimulationTest {
     }
 
     private static void run(long seed) {
-        assertDoesNotThrow(() -> run(new Random(seed * 0x9E3779B97F4A7C15L)), "seed " + seed);
+        run(new Random(seed * 0x9E3779B97F4A7C15L));
     }
 
     private static void run(Random random) {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class OidcProviderTest {
 
     @TempDir
@@ -252,7 +253,6 @@ class OidcProviderTest {
     }
 
     @Test
-    @Tag("extended")
     void closesTheConnectionToAProviderThatNeverAnswers() throws Exception {
         try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             // When

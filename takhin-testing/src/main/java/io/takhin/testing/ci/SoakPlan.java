@@ -1,0 +1,95 @@
+package io.takhin.testing.ci;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The steps of a soak run.
+ *
+ * @param once the tests that CI omits
+ * @param seeded the tests that are repeated in turn, each time with a new seed
+ */
+record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
+
+    /** Tests of CI with the cases that it omits. */
+    private static final List<TestRun> ALL_CASES = List.of(
+            daemon("FaultPointIT", "points=all"),
+            daemon("ClusterTlsIT#clientsSeeNoError*", "securing=all"),
+            daemon("CompatibilityIT", "compatibility=full"));
+
+    /** Each takes minutes at most, so that a run ends soon after its time and a failure is quick to repeat. */
+    private static final List<TestRun> SEEDED = List.of(
+            daemon("ClusterFaultsIT#keeps*"),
+            simulation("ReplicaSimulationTest#replicasStayEqual*", "seeds=100"),
+            daemon("DiskFaultsIT#eachNodeReturns*", "faults=12"),
+            simulation("PlacementSimulationTest#clustersLoseNothing*", "seeds=20"),
+            daemon("ClusterFaultsIT#loses*", "duration=PT3M"),
+            simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),
+            daemon("ExactlyOnceIT", "faults=4"),
+            simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),
+            daemon("CrashIT", "faults=10"),
+            simulation("ApplyFuzzTest", "fuzz.entries=20000"),
+            daemon("ShareGroupFaultsIT#*OverCrashesAndTransfers"),
+            simulation("RequestParserFuzzTest", "fuzz=200000"),
+            daemon("DirectBackendCrashIT", "crash.rounds=10"),
+            run("takhin-cli", "BackupRestoreIT#restoresWhatWasAcknowledged*", "nodes=3", "restores=1", "pause=100"),
+            daemon("ClusterFaultsIT#keeps*", "faults=6", "kinds=FULL_DISK,KILL_LEADER"));
+
+    private static final Pattern TAG = Pattern.compile("@Tag\\(\"soak\"\\)");
+
+    /** The plan for a clone, whose sources say which classes have tests with the tag {@code soak}. */
+    static SoakPlan of(Path root) throws IOException {
+        var once = new ArrayList<TestRun>();
+        try (var modules = Files.newDirectoryStream(root, "takhin-*")) {
+            for (var module : modules) {
+                for (var source : testSources(module)) {
+                    if (TAG.matcher(Files.readString(source)).find()) {
+                        var name = source.getFileName().toString().replace(".java", "");
+                        once.add(run(module.getFileName().toString(), name).with("-Dgroups=soak"));
+                    }
+                }
+            }
+        }
+        once.sort(Comparator.comparing(TestRun::test));
+        once.addAll(ALL_CASES);
+        return new SoakPlan(List.copyOf(once), SEEDED);
+    }
+
+    static List<Path> testSources(Path module) throws IOException {
+        var directory = module.resolve("src/test/java");
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (var files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList();
+        }
+    }
+
+    /** The steps in whose test name a pattern occurs. */
+    SoakPlan matching(Pattern names) {
+        return new SoakPlan(
+                once.stream().filter(run -> names.matcher(run.test()).find()).toList(),
+                seeded.stream().filter(run -> names.matcher(run.test()).find()).toList());
+    }
+
+    private static TestRun simulation(String test, String property) {
+        return daemon(test, property).with("-Dit.jit=-XX:TieredStopAtLevel=4");
+    }
+
+    private static TestRun daemon(String test, String... properties) {
+        return run("takhin-daemon", test, properties);
+    }
+
+    private static TestRun run(String module, String test, String... properties) {
+        return new TestRun(
+                module,
+                test,
+                Stream.of(properties).map(property -> "-Dtakhin." + property).toList());
+    }
+}

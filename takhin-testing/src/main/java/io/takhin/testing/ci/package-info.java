@@ -1,0 +1,5 @@
+/** The programs of {@code .ci/run}: the report after a build's tests, and the soak run. */
+@NullMarked
+package io.takhin.testing.ci;
+
+import org.jspecify.annotations.NullMarked;

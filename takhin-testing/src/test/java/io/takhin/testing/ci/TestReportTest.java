@@ -1,0 +1,80 @@
+package io.takhin.testing.ci;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.takhin.testing.ci.TestResult.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestReportTest {
+
+    private static final String PAGE = """
+        | promise | tests |
+        |---|---|
+        | durability | `KillIT`, `DiskIT` |
+
+        | other | `OtherIT` |
+        """;
+
+    @Test
+    void acceptsASkippedClassIfAnotherOneGuardsThePromise() {
+        assertEquals(List.of(), gaps(result("KillIT", Status.PASSED), result("DiskIT", Status.SKIPPED)));
+    }
+
+    @Test
+    void reportsAClassThatHasLeftTheBuild() {
+        assertEquals(List.of("DiskIT did not run, but guards \"durability\""), gaps(result("KillIT", Status.PASSED)));
+    }
+
+    @Test
+    void reportsAPromiseWhoseTestsWereAllSkipped() {
+        assertEquals(
+                List.of("no test has passed for \"durability\""),
+                gaps(
+                        result("KillIT", Status.SKIPPED),
+                        result("DiskIT", Status.SKIPPED),
+                        result("OtherIT", Status.PASSED)));
+    }
+
+    @Test
+    void reportsAPageWithoutPromises() {
+        assertEquals(List.of("the table of promises is missing"), TestReport.gaps("# Page", List.of()));
+    }
+
+    @Test
+    void readsEachKindOfResult(@TempDir Path reports) throws IOException {
+        // Given
+        Files.writeString(reports.resolve("TEST-a.KillIT.xml"), """
+            <testsuite name="a.KillIT">
+              <testcase name="passes(String)[2]" classname="a.KillIT" time="1.5"/>
+              <testcase name="fails" classname="a.KillIT" time="0"><failure message="lost&#10;log"/></testcase>
+              <testcase name="" classname="a.KillIT" time="0"><error>no start</error></testcase>
+              <testcase name="skips" classname="a.KillIT" time="0"><skipped message="not root"/></testcase>
+            </testsuite>
+            """);
+
+        // When
+        var results = TestResult.readAll(reports);
+
+        // Then
+        assertEquals(
+                List.of(
+                        new TestResult("KillIT", "passes", Status.PASSED, "", 1.5),
+                        new TestResult("KillIT", "fails", Status.FAILED, "lost", 0),
+                        new TestResult("KillIT", "", Status.FAILED, "no start", 0),
+                        new TestResult("KillIT", "skips", Status.SKIPPED, "not root", 0)),
+                results);
+    }
+
+    private static List<String> gaps(TestResult... results) {
+        return TestReport.gaps(PAGE, List.of(results));
+    }
+
+    private static TestResult result(String testClass, Status status) {
+        return new TestResult(testClass, "test", status, "", 0);
+    }
+}
