@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.daemon.storage.segment.TransactionalProducers;
 import java.io.File;
 import java.io.IOException;
 import java.util.OptionalLong;
@@ -41,24 +42,17 @@ final class ProducerStates extends ProducerStateManager {
 
     @Override
     public void update(ProducerAppendInfo appended) {
-        if (isTransactional(appended.toEntry())
-                || !appended.startedTransactions().isEmpty()
-                || lastEntry(appended.producerId()).isPresent()) {
+        if (TransactionalProducers.concerns(this, appended)) {
             super.update(appended);
         }
     }
 
-    /** Kafka recovers a segment with a manager of its own, whose snapshot has every producer. */
+    /** Kafka recovers a segment that has no index with a manager of its own, whose snapshot has every producer. */
     @Override
     public void loadProducerEntry(ProducerStateEntry entry) {
-        if (isTransactional(entry)) {
+        if (TransactionalProducers.isTransactional(entry)) {
             super.loadProducerEntry(entry);
         }
-    }
-
-    /** Markers have no batch in the entry, but the epoch of their coordinator. */
-    private static boolean isTransactional(ProducerStateEntry entry) {
-        return entry.currentTxnFirstOffset().isPresent() || entry.coordinatorEpoch() >= 0 || entry.lastDataOffset() < 0;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.AbstractIndex;
 import org.apache.kafka.storage.internals.log.FetchDataInfo;
 import org.apache.kafka.storage.internals.log.LazyIndex;
@@ -26,6 +28,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.OffsetIndex;
 import org.apache.kafka.storage.internals.log.OffsetPosition;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.RollParams;
 import org.apache.kafka.storage.internals.log.TimeIndex;
 import org.apache.kafka.storage.internals.log.TransactionIndex;
@@ -313,6 +316,28 @@ public final class ReleasableSegment extends LogSegment {
         try (var _ = hold(this)) {
             return super.read(startOffset, maxSize, maxPosition, minOneMessage);
         }
+    }
+
+    /** As in Kafka, but without the filter of {@link #read(long, int, long)}. */
+    @Override
+    public FetchDataInfo read(long startOffset, int maxSize) throws IOException {
+        return read(startOffset, maxSize, Optional.of((long) size()), false);
+    }
+
+    /**
+     * Reads only the batches of transactions. Kafka calls this to rebuild the state of producers, as after a
+     * truncation, and holds every producer of the result in memory at once.
+     */
+    @Override
+    public @Nullable FetchDataInfo read(long startOffset, int maxSize, long maxPosition) throws IOException {
+        var all = super.read(startOffset, maxSize, maxPosition);
+        return all == null ? null : new FetchDataInfo(all.fetchOffsetMetadata, new TransactionalBatches(all.records));
+    }
+
+    @Override
+    public int recover(ProducerStateManager producers, LeaderEpochFileCache epochs) throws IOException {
+        var directory = Objects.requireNonNull(log().file().getParentFile());
+        return super.recover(new TransactionalProducers(producers, directory, time), epochs);
     }
 
     @Override
