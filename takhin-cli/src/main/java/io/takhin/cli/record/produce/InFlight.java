@@ -35,6 +35,7 @@ final class InFlight {
     private @Nullable Listener current;
     private @Nullable AdminError interruption;
     private @Nullable AdminError refusal;
+    private @Nullable AdminError retried;
 
     InFlight(Tally tally) {
         this.tally = tally;
@@ -71,6 +72,11 @@ final class InFlight {
     /** Why a batch failed permanently, if one did. */
     synchronized Optional<AdminError> refusal() {
         return Optional.ofNullable(refusal);
+    }
+
+    /** The server's first reason for a retry since the last acknowledgement. */
+    synchronized Optional<AdminError> retried() {
+        return Optional.ofNullable(retried);
     }
 
     /** Time of the last acknowledgement, or of the first batch after a pause; see {@link System#nanoTime}. */
@@ -128,6 +134,7 @@ final class InFlight {
                 var batch = remove(ack.ticket());
                 if (batch != null) {
                     progressNs = System.nanoTime();
+                    retried = null;
                     tally.countAcked(batch, ack.baseOffset());
                 }
                 announce();
@@ -139,6 +146,7 @@ final class InFlight {
         public void failed(long ticket, AdminError error) {
             synchronized (InFlight.this) {
                 if (error.retryable() || error.applied() == Applied.UNKNOWN) {
+                    retried = retried == null ? error : retried;
                     interrupt(error);
                 } else if (refusal == null) {
                     refusal = error;

@@ -185,9 +185,11 @@ final class TopicWriter implements AutoCloseable {
     private TakhinException unknown(String message) {
         var applied = inFlight.isEmpty() ? Applied.NO : Applied.UNKNOWN;
         inFlight.abandon();
+        // The last attempt has had little time, so its failure alone can be misleading.
+        var earlier = inFlight.retried().map(AdminError::message).filter(text -> !text.equals(message));
         return new TakhinException(new AdminError(
                 ErrorCode.DEADLINE,
-                message,
+                earlier.map(text -> text + "; the last attempt: ").orElse("") + message,
                 false,
                 applied,
                 "check which records were written: takhin consume " + topic + " --from -10 --to end"));

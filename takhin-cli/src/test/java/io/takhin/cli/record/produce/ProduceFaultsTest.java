@@ -55,6 +55,20 @@ class ProduceFaultsTest {
     }
 
     @Test
+    void namesTheRefusalThatHasUsedUpTheTime() {
+        // Given
+        var topics = new FakeTopics().topic("t", 1).fates(Fate.REFUSE_FOR_NOW, Fate.SILENCE);
+
+        // When
+        var cli = new CliRun(topics.client()).in("a\n");
+        var code = cli.run("produce", "t", "--timeout", "3s");
+
+        // Then
+        assertEquals(ExitCode.DEADLINE, code);
+        assertTrue(cli.err().contains("has no leader; the last attempt: timed out"), cli.err());
+    }
+
+    @Test
     void reconnectsAfterASignalToLearnWhatWasWritten() {
         // Given
         var topics = new FakeTopics().topic("t", 1).fates(Fate.LOSE_ACK).interruptedReconnects(1);
