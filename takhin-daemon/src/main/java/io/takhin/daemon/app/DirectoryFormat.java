@@ -38,12 +38,19 @@ public final class DirectoryFormat {
         // In this order, because another process may be writing the version and then the first data.
         boolean used = hasData(directory);
         int found = version(directory);
+        if (found == 0 && used) {
+            throw TakhinException.of(
+                    ErrorCode.REFUSED,
+                    "data directory " + directory + " has data but no version in " + FILE
+                            + ": if an earlier build of takhin wrote it, use that build or another directory;"
+                            + " only if this build did, write {\"version\":" + VERSION + "} to that file");
+        }
         if (found > VERSION || (found < VERSION && used)) {
             throw TakhinException.of(
                     ErrorCode.REFUSED,
                     "data directory " + directory + " was written by " + (found > VERSION ? "a newer" : "an earlier")
                             + " build of takhin (format " + found + ", expected " + VERSION
-                            + "): use that build, or an empty directory");
+                            + "): use that build, or another directory");
         }
     }
 
@@ -56,7 +63,9 @@ public final class DirectoryFormat {
 
     private static int version(Path directory) throws IOException {
         var file = directory.resolve(FILE);
-        return Files.exists(file) ? NodeFiles.read(file, Content.class).version() : 0;
+        return Files.exists(file) && Files.size(file) > 0
+                ? NodeFiles.read(file, Content.class).version()
+                : 0;
     }
 
     private static boolean hasData(Path directory) throws IOException {

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectoryFormatTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
+    private static final String NO_VERSION = "has data but no version in format.json: if an earlier build of takhin"
+        + " wrote it, use that build or another directory; only if this build did, write {\"version\":1} to that file";
 
     @TempDir
     private Path directory;
@@ -36,7 +38,7 @@ class DirectoryFormatTest {
         write("data/" + file, "old");
 
         // Then
-        assertRefusedAndUntouched("an earlier", 0);
+        assertRefusedAndUntouched(NO_VERSION);
     }
 
     @Test
@@ -46,7 +48,18 @@ class DirectoryFormatTest {
         Files.createSymbolicLink(Files.createDirectory(data()).resolve("raft"), directory.resolve("volume/raft"));
 
         // Then
-        assertRefusedAndUntouched("an earlier", 0);
+        assertRefusedAndUntouched(NO_VERSION);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{}"})
+    void namesAFileThatHasLostItsVersion(String content) throws IOException {
+        // Given
+        write("data/format.json", content);
+        write("data/node.json", "new");
+
+        // Then
+        assertRefusedAndUntouched(NO_VERSION);
     }
 
     @Test
@@ -55,7 +68,8 @@ class DirectoryFormatTest {
         write("data/format.json", "{\"version\":99}");
 
         // Then
-        assertRefusedAndUntouched("a newer", 99);
+        assertRefusedAndUntouched(
+                "was written by a newer build of takhin (format 99, expected 1): use that build, or another directory");
     }
 
     @Test
@@ -72,18 +86,14 @@ class DirectoryFormatTest {
         assertDoesNotThrow(() -> DirectoryFormat.require(data()));
     }
 
-    private void assertRefusedAndUntouched(String build, int version) throws IOException {
+    private void assertRefusedAndUntouched(String reason) throws IOException {
         for (var path : tree()) {
             Files.setLastModifiedTime(path, LONG_AGO);
         }
         commands().forEach((name, command) -> {
             var refused = assertThrows(TakhinException.class, command, name).error();
             assertEquals(ErrorCode.REFUSED, refused.code(), name);
-            assertEquals(
-                    "data directory " + data() + " was written by " + build + " build of takhin (format " + version
-                            + ", expected " + DirectoryFormat.VERSION + "): use that build, or an empty directory",
-                    refused.message(),
-                    name);
+            assertEquals("data directory " + data() + " " + reason, refused.message(), name);
         });
         for (var path : tree()) {
             assertEquals(LONG_AGO, Files.getLastModifiedTime(path), path::toString);
