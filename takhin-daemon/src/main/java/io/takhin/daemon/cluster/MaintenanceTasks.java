@@ -4,6 +4,7 @@ import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.replica.DataCommand;
@@ -21,10 +22,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -180,18 +181,25 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     /** Waits for each command, so that the next run sees its effect. One that fails is proposed again then. */
     private void freeProducerMemory() {
         var memory = groups.producers();
-        for (var relief : memory.relief(clock.millis())) {
-            for (var group : groups.data()) {
-                var command = group.leads()
-                        ? Optional.of(relief)
-                        : memory.asFollower(group.machine().image(), relief);
-                if (command.isPresent()) {
+        memory.followersUse(groups.data().stream()
+                .collect(Collectors.toMap(DataGroupMember::number, this::fullestFollowerPercent)));
+        for (var group : groups.data()) {
+            if (group.leads()) {
+                for (var command : memory.relief(group.machine().image(), clock.millis())) {
                     var _ = group.client()
-                            .command(DataGroup.toBytes(command.get()), TIMEOUT)
+                            .command(DataGroup.toBytes(command), TIMEOUT)
                             .join();
                 }
             }
         }
+    }
+
+    private int fullestFollowerPercent(DataGroupMember group) {
+        return member.monitor().statuses().stream()
+                .filter(status -> status.committed().containsKey(group.name()))
+                .mapToInt(NodeStatus::producerPercent)
+                .max()
+                .orElse(0);
     }
 
     private void propose(DataGroupMember group, DataCommand command) {

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -46,6 +47,7 @@ public final class ProducerMemory {
     private final Supplier<List<DataGroupImage>> groups;
     private final LongSupplier nanos;
     private final ProducerAdmission admission;
+    private volatile Map<Integer, Integer> followerPercents = Map.of();
 
     /** Counts the producers in the newest images of the node's data groups; {@code nanos} is the monotonic time. */
     public ProducerMemory(StateLimit limit, Supplier<List<DataGroupImage>> groups, LongSupplier nanos) {
@@ -53,49 +55,62 @@ public final class ProducerMemory {
         this.groups = groups;
         this.nanos = nanos;
         this.admission = new ProducerAdmission(nanos.getAsLong());
-        limit.count(this::usedBytes, () -> 1);
+        limit.count(() -> usedBytes(groups.get()), () -> 1);
     }
 
-    private long usedBytes() {
-        long packed =
-                groups.get().stream().mapToLong(DataGroupImage::producerBytes).sum();
+    private static long usedBytes(List<DataGroupImage> groups) {
+        long packed = groups.stream().mapToLong(DataGroupImage::producerBytes).sum();
         // The tree and the headers of the pages take about an eighth more.
         return packed + packed / 8;
     }
 
-    private long percent(int percent) {
-        return limit.bytesMax() * percent / 100;
+    /** This node's usage in percent of its limit, which it reports to the leaders of its data groups. */
+    public int usedPercent() {
+        return (int) (100 * usedBytes(groups.get()) / limit.bytesMax());
     }
 
     /**
-     * The commands that free memory in the data groups that this node leads; none without memory pressure.
+     * Sets the highest {@link #usedPercent} among the other reachable replicas of each data group, by its number. They
+     * may have a smaller heap or other data groups, and can't refuse what is committed.
+     */
+    public void followersUse(Map<Integer, Integer> percents) {
+        followerPercents = Map.copyOf(percents);
+    }
+
+    /**
+     * The commands that free memory if all data groups of this node apply them; none without memory pressure.
      *
      * @param nowMs the time, in ms since the epoch
      */
     public List<DataCommand> relief(long nowMs) {
+        return relief(groups.get(), limit.bytesMax(), nowMs);
+    }
+
+    /** The same for one data group that this node leads, by the usage of its fullest replica. */
+    public List<DataCommand> relief(DataGroupImage group, long nowMs) {
+        double usage = Math.max((double) usedBytes(groups.get()) / limit.bytesMax(), followerPercent(group) / 100.0);
+        // Each data group frees memory in proportion to what it uses.
+        return usage == 0 ? List.of() : relief(List.of(group), Math.round(usedBytes(List.of(group)) / usage), nowMs);
+    }
+
+    private static List<DataCommand> relief(List<DataGroupImage> groups, long bytesMax, long nowMs) {
         var commands = new ArrayList<DataCommand>();
-        long used = usedBytes();
-        if (used > percent(PRESSURE_PERCENT)) {
-            ProducerExpiry.oldest(groups.get(), used - percent(TARGET_PERCENT), percent(WORTHWHILE_PERCENT), nowMs)
+        long used = usedBytes(groups);
+        long worthwhile = bytesMax * WORTHWHILE_PERCENT / 100;
+        if (used > bytesMax * PRESSURE_PERCENT / 100) {
+            ProducerExpiry.oldest(groups, used - bytesMax * TARGET_PERCENT / 100, worthwhile, nowMs)
                     .ifPresent(commands::add);
         }
-        if (limit.isFull()) {
+        if (used >= bytesMax * StateLimit.NEW_PERCENT / 100) {
             // Remembered producers are never refused, so only this bounds their growth.
-            int batchesMax = used > limit.bytesMax() ? 1 : BATCHES_IN_KAFKA;
-            ProducerExpiry.shrink(groups.get(), batchesMax, percent(WORTHWHILE_PERCENT), nowMs)
-                    .ifPresent(commands::add);
+            int batchesMax = used > bytesMax ? 1 : BATCHES_IN_KAFKA;
+            ProducerExpiry.shrink(groups, batchesMax, worthwhile, nowMs).ifPresent(commands::add);
         }
         return commands;
     }
 
-    /**
-     * What this node proposes instead of a command of {@link #relief} to a data group that it follows. The leader has
-     * other data groups or another heap, and may not be short of memory. If it is, it acts first.
-     */
-    public Optional<DataCommand> asFollower(DataGroupImage group, DataCommand relief) {
-        return limit.isLarge() && relief instanceof DataCommand.ForgetProducers forget
-                ? ProducerExpiry.ofFollower(group, forget).map(DataCommand.class::cast)
-                : Optional.empty();
+    private int followerPercent(DataGroupImage group) {
+        return followerPercents.getOrDefault(group.group(), 0);
     }
 
     /** Why a client's batches can't be proposed yet. Callers must pass those of a connection in their order. */
@@ -103,7 +118,8 @@ public final class ProducerMemory {
         var known = group.producers(partition).byId();
         for (var batch : BatchHeader.readAll(batches)) {
             if (batch.idempotent() && !known.containsKey(batch.producerId())) {
-                boolean hasRoom = known.packedBytes() < Producers.FEW_BYTES || !limit.isFull();
+                boolean hasRoom = known.packedBytes() < Producers.FEW_BYTES
+                        || (!limit.isFull() && followerPercent(group) < StateLimit.NEW_PERCENT);
                 if (!admission.admits(partition, batch, hasRoom, nanos.getAsLong())) {
                     limit.refused("a new producer");
                     return Optional.of(new Rejection(Rejection.Reason.TOO_MANY_PRODUCERS, DELAYED));

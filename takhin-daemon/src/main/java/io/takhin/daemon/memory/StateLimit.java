@@ -29,7 +29,7 @@ public final class StateLimit {
     private static final Logger LOG = LoggerFactory.getLogger(StateLimit.class);
 
     private static final int PERCENT = 100;
-    private static final int NEW_PERCENT = 80;
+    static final int NEW_PERCENT = 80;
     /** Up to this usage, clients that have created few owners may create more. */
     private static final int RESERVE_PERCENT = 90;
     /** Up to this usage, one owner may have everything. */

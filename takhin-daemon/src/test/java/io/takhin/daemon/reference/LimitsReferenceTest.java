@@ -80,7 +80,7 @@ class LimitsReferenceTest {
 
         Pools whose names end with `-state` are for what clients make a node remember for hours or days. `takhin health` warns at 70 % (`state-large`). To raise the limits, give all nodes a larger heap: any node may have to take over the state of all others.
 
-        **Producers.** A partition remembers a producer for `storage.producerIdExpiry` after its last append, under memory pressure for at least 15 minutes, and always while its transaction is open.
+        **Producers.** A partition remembers a producer for `storage.producerIdExpiry` after its last append, under memory pressure for at least 15 minutes, and always while its transaction is open. The leader's clock counts, so keep the nodes' clocks synchronized.
         From 65 % of the pool on, the longest idle ones are forgotten, in steps of at least 1 %. As in Kafka, a forgotten producer continues without an error, and a batch that it still retries is stored twice.
         A producer takes about 20 bytes in each partition that it has written to, and 3 more for each further batch, up to sixteen.
         A node sustains these numbers of new producers a minute without a warning, and proportionally more with a larger heap. A producer that writes to several partitions counts once for each.

@@ -7,12 +7,15 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.client.ProduceStream;
 import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.member.ServerDrain;
 import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.admin.stream.ProduceOpen;
+import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
+import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.Records;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,7 +36,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with the smallest default heap, whose memory for producers is filled by recent ones. */
@@ -48,7 +50,6 @@ class DelayedProducersIT {
     private Path directory;
 
     @Test
-    @Timeout(180)
     void aNewProducerWaitsForMemoryAndLosesNothing() throws Exception {
         var node = JavaCommand.ofNode(ServeMain.class, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
         try (var cluster = ServeCluster.start(directory, 1, node);
@@ -81,7 +82,10 @@ class DelayedProducersIT {
             assertEquals(1 + PRODUCERS_PER_FRAME, offset);
             assertTrue(sent.stream().noneMatch(Future::isDone));
 
-            // When
+            // When: the node recovers a log with all these producers, and then gets room
+            cluster.kill(1);
+            cluster.start(1, node);
+            cluster.awaitReady();
             kafka.deleteTopics(List.of("flood")).all().get();
 
             // Then
@@ -95,10 +99,34 @@ class DelayedProducersIT {
         }
     }
 
+    @Test
+    void aLeaderWithALargeHeapDelaysNewProducersForAFollowerWithASmallOne() throws Exception {
+        try (var cluster = ServeCluster.start(
+                        directory, 2, id -> JavaCommand.ofNode(ServeMain.class, id == 1 ? "-Xmx2g" : "-Xmx128m"));
+                var admin = cluster.admin(1)) {
+            // Given
+            admin.call(
+                    AdminMethods.TOPIC_CREATE,
+                    new TopicCreate.Request("flood", 1, 2, Map.of(), false, false, false),
+                    TIMEOUT);
+            ServeCluster.await("both nodes are healthy", () -> reasons(admin).isEmpty());
+            admin.call(AdminMethods.SERVER_DRAIN, new ServerDrain.Request("2", true, false, null), TIMEOUT);
+
+            // When
+            var refusal = addProducers(admin, "flood", 1000).orElseThrow();
+
+            // Then
+            assertEquals(ProducerMemory.DELAYED, refusal.message());
+            ServeCluster.await(
+                    "the health reports the delay", () -> reasons(admin).contains("producers-delayed"));
+        }
+    }
+
     /** Each record is a batch, so that several are in flight. */
     private static KafkaProducer<byte[], byte[]> producer(ServeCluster cluster) {
         return new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap(), "batch.size", 1),
+                Map.<String, Object>of(
+                        "bootstrap.servers", cluster.bootstrap(), "batch.size", 1, "delivery.timeout.ms", 600_000),
                 new ByteArraySerializer(),
                 new ByteArraySerializer());
     }

@@ -61,7 +61,8 @@ record OwnStatus(
                 self.security(),
                 leaderless.isEmpty() ? null : leaderless,
                 offline.isEmpty() ? null : offline,
-                registry.identity().recoveredAt());
+                registry.identity().recoveredAt(),
+                groups.producers().usedPercent());
     }
 
     /** The members that this node knows. */

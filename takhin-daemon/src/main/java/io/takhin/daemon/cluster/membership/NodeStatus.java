@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *     none
  * @param recoveredAt the last entry of the metadata log that the last forced recovery kept; null if the node had no
  *     part in one
+ * @param producerPercent how much of its memory for producers is used
  */
 public record NodeStatus(
         int nodeId,
@@ -69,7 +70,8 @@ public record NodeStatus(
         Map<String, String> security,
         @Nullable Map<String, Voters> leaderless,
         @Nullable List<PartitionId> offline,
-        @Nullable LogPosition recoveredAt) {
+        @Nullable LogPosition recoveredAt,
+        int producerPercent) {
     /**
      * Maximum number of offline replicas in a status. With more, all replicas of their data groups count as offline.
      */
@@ -101,7 +103,8 @@ public record NodeStatus(
                 self.security(),
                 null,
                 null,
-                null);
+                null,
+                0);
     }
 
     /** The feature levels that a release supports. */

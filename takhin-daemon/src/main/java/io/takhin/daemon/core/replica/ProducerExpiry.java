@@ -57,19 +57,6 @@ public final class ProducerExpiry {
         return freed > bytesMin ? Optional.of(new ForgetProducers(idleBeforeMsMax)) : Optional.empty();
     }
 
-    /**
-     * Restricts a command that a follower has chosen by its own clock. The newest append of the data group shows which
-     * time the leader's clock has reached. Empty if no producer would be forgotten.
-     */
-    public static Optional<ForgetProducers> ofFollower(DataGroupImage group, ForgetProducers wanted) {
-        long leaderMs = tables(group)
-                .flatMap(table -> table.values().stream())
-                .mapToLong(ProducerState::lastSeenMs)
-                .max()
-                .orElse(0);
-        return forget(group, Math.min(wanted.idleBeforeMs(), leaderMs - IDLE_MIN.toMillis()));
-    }
-
     /** The command that shrinks the producers of these data groups, if those that change have over {@code bytesMin}. */
     public static Optional<ShrinkProducers> shrink(
             Collection<DataGroupImage> groups, int batchesMax, long bytesMin, long nowMs) {

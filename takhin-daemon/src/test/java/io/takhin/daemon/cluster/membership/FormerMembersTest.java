@@ -50,7 +50,8 @@ class FormerMembersTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                0);
     }
 
     /** Lets a minute pass in which these members answer. */

@@ -222,6 +222,7 @@ class PeerRegistryTest {
                 null,
                 null,
                 null,
-                null);
+                null,
+                0);
     }
 }

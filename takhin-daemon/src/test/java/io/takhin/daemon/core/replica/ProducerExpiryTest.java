@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -216,19 +217,21 @@ class ProducerExpiryTest {
     }
 
     @Test
-    void aFollowerFreesMemoryByTheClockOfTheLeader() {
+    void aLeaderWithRoomFreesMemoryForAFullFollowerAfterFifteenMinutes() {
         // Given
-        var memory = fill(NOW);
-        var relief = memory.relief(2 * NOW).getFirst();
+        var follower = fill(NOW);
+        var leader = new ProducerMemory(new StateLimit("producer-state", 1L << 30), () -> List.of(image), () -> 0);
+        var alone = leader.relief(image, 2 * NOW);
 
         // When
-        var early = memory.asFollower(image, relief);
-        write(batch(0, 0, 1), NOW + IDLE_MS + 1);
-        apply(memory.asFollower(image, relief).orElseThrow());
+        leader.followersUse(Map.of(image.group(), follower.usedPercent()));
+        var early = leader.relief(image, NOW + IDLE_MS);
+        leader.relief(image, NOW + IDLE_MS + 1).forEach(this::apply);
 
         // Then
-        assertEquals(Optional.empty(), early);
-        assertEquals(Set.of(0L), image.producers(FIRST).byId().keySet());
+        assertEquals(List.of(), alone);
+        assertEquals(List.of(), early);
+        assertEquals(Producers.NONE, image.producers(FIRST));
     }
 
     @Test

@@ -244,7 +244,9 @@ class ProducerModelTest {
         assertEquals(remembered.keySet(), ids());
 
         boolean pressure = usesMoreThan(65);
-        memory.relief(nowMs()).forEach(this::apply);
+        // As on a standalone node, or as the leader of a data group.
+        var relief = random.nextBoolean() ? memory.relief(nowMs()) : memory.relief(image, nowMs());
+        relief.forEach(this::apply);
         var kept = ids();
         if (remembered.values().removeIf(client -> pressure && isIdle(client, IDLE_MS) && !kept.contains(client.id))) {
             count(Event.FORGOTTEN_EARLY);
