@@ -211,7 +211,6 @@ class ProviderLoginIT {
     }
 
     @Test
-    @Tag("soak")
     void producesAndConsumesForLongerThanATokenIsValid() throws Exception {
         // Given
         provider.lifetime(Duration.ofSeconds(8));

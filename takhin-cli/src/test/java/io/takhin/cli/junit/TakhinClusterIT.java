@@ -78,7 +78,6 @@ class TakhinClusterIT {
     }
 
     @Test
-    @Tag("soak")
     void restartsNodesOneByOneAfterAllWereKilled() throws InterruptedException, ExecutionException {
         // Given
         TAKHIN.createTopic("outage", 1, Map.of("retention.ms", "-1"));

@@ -54,7 +54,6 @@ class ClientProbeIT {
     }
 
     @Test
-    @Tag("soak")
     void reportsRefusedConnectionsAndCertificateFilesThatCannotBeUsed() throws Exception {
         // Given
         var pair = KeyPairFiles.make(directory, "node");

@@ -150,7 +150,6 @@ class KafkaToolsIT {
     }
 
     @Test
-    @Tag("soak")
     void consumeResetDescribeAndDeleteAShareGroup() throws Exception {
         // Given
         var tool = "org.apache.kafka.tools.consumer.group.ShareGroupCommand";

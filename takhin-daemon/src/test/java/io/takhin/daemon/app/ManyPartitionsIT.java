@@ -86,7 +86,6 @@ class ManyPartitionsIT {
     }
 
     @Test
-    @Tag("soak")
     void createsTenThousandTopicsOfOneRequest() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 1)) {
             // Given

@@ -398,7 +398,7 @@ class SecuredNodeIT {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("long")
     void kafkasOwnToolsManageUsersAndAcls() throws Exception {
         // Given
         var config = directory.resolve("ops.properties");

@@ -174,7 +174,6 @@ class WebUiIT {
     }
 
     @Test
-    @Tag("soak")
     void showsAMirrorAndThatItFails() throws Exception {
         // Given
         var mirror = new MirrorRig(cluster);
@@ -288,7 +287,6 @@ class WebUiIT {
     }
 
     @Test
-    @Tag("soak")
     void saysWhatIsUnreachableSinceWhenWhileALeaderIsDown() throws Exception {
         int leader = cluster.leader("metadata");
         int other = leader % 3 + 1;

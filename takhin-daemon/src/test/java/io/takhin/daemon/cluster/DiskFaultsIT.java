@@ -72,7 +72,6 @@ class DiskFaultsIT {
     }
 
     @Test
-    @Tag("soak")
     void entriesOnADiskThatHangsDoNotCountForAMajority() throws Exception {
         try (var disks = new DiskImages(directory.resolve("images"));
                 var nodes = new NodeProcesses(directory)) {

@@ -57,7 +57,6 @@ class ShareGroupFaultsIT {
     }
 
     @Test
-    @Tag("soak")
     void keepsAcknowledgementsOverCrashesAndTransfers() throws Exception {
         check(3, (cluster, workers) -> {
             var kinds = EnumSet.of(
@@ -70,7 +69,6 @@ class ShareGroupFaultsIT {
     }
 
     @Test
-    @Tag("soak")
     void keepsAcknowledgementsWhileDataGroupsSplitAndMove() throws Exception {
         check(1, (cluster, workers) -> {
             var changes =

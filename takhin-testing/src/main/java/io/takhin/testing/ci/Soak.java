@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 
 /**
  * Follows the {@link SoakPlan} of the built clone in the working directory until the time is over: {@code Soak COMMIT
- * ISO_DURATION PATTERN}. A failure does not end the run, and the step in progress is finished. Exits 0 only if tests
- * have passed and none has failed.
+ * ISO_DURATION PATTERN}. A failure does not end the run, and the step in progress is finished. Exits 0 only if each
+ * step has run, tests have passed and none has failed.
  */
 public final class Soak {
 
@@ -62,11 +62,12 @@ public final class Soak {
             step(plan.once().get(reached++));
         }
         var seeded = plan.seeded();
-        for (int n = 0; !seeded.isEmpty() && elapsed.get().compareTo(duration) < 0; n++) {
-            step(seeded.get(n % seeded.size()).with("-Dtakhin.seed=" + random.nextInt(1_000_000_000)));
+        int explored = 0;
+        while (!seeded.isEmpty() && elapsed.get().compareTo(duration) < 0) {
+            step(seeded.get(explored++ % seeded.size()).with("-Dtakhin.seed=" + random.nextInt(1_000_000_000)));
         }
         defects.forEach(out::println);
-        int omitted = plan.once().size() - reached;
+        int omitted = plan.once().size() - reached + Math.max(0, seeded.size() - explored);
         out.printf(
                 Locale.ROOT,
                 "soak: %s, %.2f hours, %d faults, %d records, %d simulations, %d tests passed, %d skipped, %d"
@@ -79,8 +80,8 @@ public final class Soak {
                 passed,
                 skipped,
                 defects.size(),
-                omitted == 0 ? "" : "; the time was too short for " + omitted + " test classes and for new seeds");
-        return defects.isEmpty() && passed > 0;
+                omitted == 0 ? "" : "; the time was too short for " + omitted + " steps");
+        return defects.isEmpty() && passed > 0 && omitted == 0;
     }
 
     private void step(TestRun planned) throws IOException, InterruptedException {

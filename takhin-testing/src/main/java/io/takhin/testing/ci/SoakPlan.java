@@ -43,8 +43,14 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
 
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"soak\"\\)");
 
-    /** The plan for a clone, whose sources say which classes have tests with the tag {@code soak}. */
+    /** The plan for a clone. */
     static SoakPlan of(Path root) throws IOException {
+        return new SoakPlan(
+                Stream.concat(tagged(root).stream(), ALL_CASES.stream()).toList(), SEEDED);
+    }
+
+    /** A step for each class whose source has the tag {@code soak}. */
+    static List<TestRun> tagged(Path root) throws IOException {
         var once = new ArrayList<TestRun>();
         try (var modules = Files.newDirectoryStream(root, "takhin-*")) {
             for (var module : modules) {
@@ -57,8 +63,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             }
         }
         once.sort(Comparator.comparing(TestRun::test));
-        once.addAll(ALL_CASES);
-        return new SoakPlan(List.copyOf(once), SEEDED);
+        return once;
     }
 
     static List<Path> testSources(Path module) throws IOException {

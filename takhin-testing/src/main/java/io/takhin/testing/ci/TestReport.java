@@ -20,6 +20,8 @@ public final class TestReport {
     private static final String PROMISES = "| promise | tests |";
     private static final Pattern TEST = Pattern.compile("`(\\w+IT)`");
 
+    private static final Pattern NO_PRIVILEGE = Pattern.compile("needs root|who may mount");
+
     private TestReport() {}
 
     public static void main(String[] args) throws IOException {
@@ -33,7 +35,9 @@ public final class TestReport {
                 .filter(result -> result.status() == Status.SKIPPED)
                 .forEach(result -> System.out.println("  " + result.name() + ": " + result.reason()));
         printSlowest(results);
-        var gaps = gaps(Files.readString(Path.of(args[0])), results);
+        var leftToSoak =
+                SoakPlan.tagged(Path.of("")).stream().map(TestRun::test).toList();
+        var gaps = gaps(Files.readString(Path.of(args[0])), results, leftToSoak);
         gaps.forEach(gap -> System.out.println(args[0] + ": " + gap));
         System.exit(gaps.isEmpty() ? 0 : 1);
     }
@@ -53,10 +57,12 @@ public final class TestReport {
     }
 
     /**
-     * Compares the table of promises with the results. Each class in it must have been part of the build. It may have
-     * been skipped, as on a machine that allows no mounts, if another class of that promise has passed.
+     * Compares the table of promises with the results. Each class in it must have run completely. A test may only be
+     * skipped on a machine that allows no mounts or namespaces, and if another test of that promise has passed.
+     *
+     * @param leftToSoak the classes that have tests with the tag {@code soak}
      */
-    static List<String> gaps(String page, List<TestResult> results) {
+    static List<String> gaps(String page, List<TestResult> results, List<String> leftToSoak) {
         var rows = page.lines()
                 .dropWhile(line -> !line.equals(PROMISES))
                 .skip(2)
@@ -73,6 +79,13 @@ public final class TestReport {
                     .filter(name -> results.stream()
                             .noneMatch(result -> result.testClass().equals(name)))
                     .forEach(name -> gaps.add(name + " did not run, but guards " + promise));
+            classes.stream()
+                    .filter(leftToSoak::contains)
+                    .forEach(name -> gaps.add(name + " has tests with the tag soak, but guards " + promise));
+            results.stream()
+                    .filter(result -> result.status() != Status.PASSED && classes.contains(result.testClass()))
+                    .filter(result -> !NO_PRIVILEGE.matcher(result.reason()).find())
+                    .forEach(result -> gaps.add(result.name() + " did not pass, but guards " + promise));
             if (results.stream()
                     .noneMatch(result -> result.status() == Status.PASSED && classes.contains(result.testClass()))) {
                 gaps.add("no test has passed for " + promise);

@@ -55,7 +55,8 @@ record TestResult(String testClass, String method, Status status, String reason,
                     results.add(of((Element) tests.item(i)));
                 }
             } catch (ParserConfigurationException | SAXException e) {
-                throw new IOException("invalid test report " + report, e);
+                var testClass = report.getFileName().toString().replaceFirst(".*\\.(\\w+).*\\.xml", "$1");
+                results.add(new TestResult(testClass, "", Status.FAILED, "its report is incomplete", 0));
             }
         }
         return results;

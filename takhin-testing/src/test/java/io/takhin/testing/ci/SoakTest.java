@@ -69,26 +69,26 @@ class SoakTest {
 
     @Test
     void failsIfATestProcessHasCrashedAfterATestPassed() throws Exception {
-        assertFalse(soak(1, _ -> outcome(1, result(Status.PASSED, ""))));
+        assertFalse(soak(3, _ -> outcome(1, result(Status.PASSED, ""))));
         assertPrinted("FAILED FirstIT: Maven exited with 1");
     }
 
     @Test
     void failsIfAStepHasFoundNoTest() throws Exception {
-        assertFalse(soak(2, step -> step == 1 ? PASSED : outcome(0)));
+        assertFalse(soak(3, step -> step == 1 ? PASSED : outcome(0)));
         assertPrinted("FAILED SecondIT: no test has run");
     }
 
     @Test
     void failsIfAllTestsWereSkipped() throws Exception {
-        assertFalse(soak(2, _ -> outcome(0, result(Status.SKIPPED, "not root"))));
-        assertPrinted("0 tests passed, 2 skipped");
+        assertFalse(soak(3, _ -> outcome(0, result(Status.SKIPPED, "not root"))));
+        assertPrinted("0 tests passed, 3 skipped");
     }
 
     @Test
-    void saysWhatTheTimeWasTooShortFor() throws Exception {
-        assertTrue(soak(1, _ -> PASSED));
-        assertPrinted("0 defects; the time was too short for 1 test classes");
+    void failsIfTheTimeWasTooShortForANewSeed() throws Exception {
+        assertFalse(soak(2, _ -> PASSED));
+        assertPrinted("0 defects; the time was too short for 1 steps");
     }
 
     @Test

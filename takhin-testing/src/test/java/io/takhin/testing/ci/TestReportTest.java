@@ -21,7 +21,7 @@ class TestReportTest {
         """;
 
     @Test
-    void acceptsASkippedClassIfAnotherOneGuardsThePromise() {
+    void acceptsAClassThatNeedsRootIfAnotherOneGuardsThePromise() {
         assertEquals(List.of(), gaps(result("KillIT", Status.PASSED), result("DiskIT", Status.SKIPPED)));
     }
 
@@ -41,8 +41,33 @@ class TestReportTest {
     }
 
     @Test
+    void reportsSingleTestsThatAreDisabledOrLeftToSoakRuns() {
+        // Given
+        var disabled = new TestResult("KillIT", "other", Status.SKIPPED, "too slow", 0);
+        var results = List.of(result("KillIT", Status.PASSED), disabled, result("DiskIT", Status.PASSED));
+
+        // When
+        var gaps = TestReport.gaps(PAGE, results, List.of("DiskIT"));
+
+        // Then
+        assertEquals(
+                List.of(
+                        "DiskIT has tests with the tag soak, but guards \"durability\"",
+                        "KillIT#other did not pass, but guards \"durability\""),
+                gaps);
+    }
+
+    @Test
+    void takesAnIncompleteReportForAFailure(@TempDir Path reports) throws IOException {
+        Files.writeString(reports.resolve("TEST-a.KillIT.xml"), "<testsuite>");
+        assertEquals(
+                List.of(new TestResult("KillIT", "", Status.FAILED, "its report is incomplete", 0)),
+                TestResult.readAll(reports));
+    }
+
+    @Test
     void reportsAPageWithoutPromises() {
-        assertEquals(List.of("the table of promises is missing"), TestReport.gaps("# Page", List.of()));
+        assertEquals(List.of("the table of promises is missing"), TestReport.gaps("# Page", List.of(), List.of()));
     }
 
     @Test
@@ -71,10 +96,10 @@ class TestReportTest {
     }
 
     private static List<String> gaps(TestResult... results) {
-        return TestReport.gaps(PAGE, List.of(results));
+        return TestReport.gaps(PAGE, List.of(results), List.of());
     }
 
     private static TestResult result(String testClass, Status status) {
-        return new TestResult(testClass, "test", status, "", 0);
+        return new TestResult(testClass, "test", status, "a network namespace needs root", 0);
     }
 }
