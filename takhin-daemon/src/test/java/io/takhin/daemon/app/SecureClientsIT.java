@@ -56,7 +56,7 @@ class SecureClientsIT {
     }
 
     @Test
-    void servesClientsWithACertificateOverTlsAndRefusesThoseWithout() throws Exception {
+    void servesClientsWithACertificateOverTlsAndRefusesThoseWithNoneOrAForgedOne() throws Exception {
         // Given
         var environment = Map.of(
                 "TAKHIN_KAFKA_PROTOCOL",
@@ -73,10 +73,9 @@ class SecureClientsIT {
                 "true");
         try (var daemon = ServeProcess.startClusterOfOne(directory.resolve("tls"), environment)) {
             var stranger = config(daemon, "SSL");
-            var known = new HashMap<>(stranger);
-            known.put("ssl.keystore.type", "PEM");
-            known.put("ssl.keystore.certificate.chain", Files.readString(client.certificate()));
-            known.put("ssl.keystore.key", Files.readString(client.key()));
+            var known = withCertificate(stranger, client);
+            // With the same issuer's name, or the client would not even present it.
+            var forged = KeyPairFiles.make(Files.createDirectory(directory.resolve("forged")), "client");
 
             // When
             produce(known);
@@ -84,6 +83,7 @@ class SecureClientsIT {
             // Then
             assertEquals(values(), consume(known));
             assertInstanceOf(SslAuthenticationException.class, refusal(stranger));
+            assertInstanceOf(SslAuthenticationException.class, refusal(withCertificate(stranger, forged)));
         }
     }
 
@@ -133,6 +133,14 @@ class SecureClientsIT {
         config.put("security.protocol", protocol);
         config.put("ssl.truststore.type", "PEM");
         config.put("ssl.truststore.certificates", Files.readString(node.certificate()));
+        return config;
+    }
+
+    private static Map<String, Object> withCertificate(Map<String, Object> base, KeyPairFiles files) throws Exception {
+        var config = new HashMap<>(base);
+        config.put("ssl.keystore.type", "PEM");
+        config.put("ssl.keystore.certificate.chain", Files.readString(files.certificate()));
+        config.put("ssl.keystore.key", Files.readString(files.key()));
         return config;
     }
 

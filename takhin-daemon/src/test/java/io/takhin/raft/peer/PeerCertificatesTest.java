@@ -10,12 +10,15 @@ import io.takhin.daemon.core.security.CertificateAuthority;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
+import io.takhin.daemon.tls.Pem;
+import io.takhin.daemon.tls.TlsIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,6 +122,22 @@ class PeerCertificatesTest {
             }
         });
         assertTrue(plain.contains("a plain connection, but this cluster requires TLS"), plain);
+    }
+
+    /** An attacker trusts the real CA, so only the accepting node can end the handshake. */
+    @Test
+    void refusesAForgedCertificateOfAClientThatTrustsTheCluster() throws Exception {
+        // Given
+        certificate("forged", ClusterCa.create(CLUSTER, Instant.now()), CLUSTER, 2);
+        var pem = Files.readString(directory.resolve("forged/tls/node.pem"));
+        var forged = new TlsIdentity(Pem.key(pem), Pem.certificates(pem), Pem.certificates(ca.certificate()));
+        var attacker = NodeCertificates.own(directory.resolve("attacker"), () -> forged);
+
+        // When
+        var answer = answerTo(node(2, attacker));
+
+        // Then
+        assertTrue(answer.contains("PKIX path"), answer);
     }
 
     @Test
