@@ -155,6 +155,8 @@ class EndlessStateIT {
                 }
             }
             var fetch = new OffsetFetchRequestData().setGroups(groups);
+            var none =
+                    new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("none")));
 
             // When
             var clients = new ArrayList<RawClient>();
@@ -165,8 +167,15 @@ class EndlessStateIT {
                     clients.add(new RawClient(socket));
                     // The last response is built after 400 MB of others.
                     socket.setSoTimeout(60_000);
-                    clients.getLast().send(ApiKeys.OFFSET_FETCH, OFFSETS_WITH_NAMES, fetch, n);
+                    clients.getLast().send(ApiKeys.OFFSET_FETCH, OFFSETS_WITH_NAMES, none, n);
+                    clients.getLast().receive();
                 }
+                // All arrive before the node knows how large the responses are. Later ones would wait for memory.
+                cluster.signal(1, "STOP");
+                for (var client : clients) {
+                    client.send(ApiKeys.OFFSET_FETCH, OFFSETS_WITH_NAMES, fetch, 0);
+                }
+                cluster.signal(1, "CONT");
                 clients.getLast().receive();
 
                 // Then

@@ -1,6 +1,7 @@
 package io.takhin.daemon.resilience;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -42,8 +44,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests that once crashed every node, through the Kafka listener and the admin listener: each is refused, and a
- * producer notices nothing.
+ * Requests that once crashed every node, through the Kafka listener and the admin listener: each is refused or served,
+ * and a producer notices nothing.
  */
 @Tag("soak")
 class HostileRequestsIT {
@@ -79,7 +81,7 @@ class HostileRequestsIT {
                 // When, then
                 refusesConfigsThatCannotBeOpened(cluster);
                 refusesRecordsThatFillTheHeap(cluster);
-                refusesMorePartitionsThanANodeHasFilesFor(cluster);
+                servesMorePartitionsThanANodeHasFilesFor(cluster);
 
                 int before = producer.acknowledged().size();
                 ServeCluster.await("more records", () -> producer.acknowledged().size() > before + 100);
@@ -141,16 +143,24 @@ class HostileRequestsIT {
         assertTrue(error.message().contains("decompresses to more than"), error::message);
     }
 
-    /** Creates topics until one is refused. */
-    private static void refusesMorePartitionsThanANodeHasFilesFor(ServeCluster cluster) {
-        var refused = assertThrows(TakhinException.class, () -> {
-            for (int topic = 0; topic < FILES_MAX / PARTITIONS_EACH; topic++) {
-                create(cluster, "many-" + topic, PARTITIONS_EACH, Map.of());
+    /** A node closes logs before it runs out of files. */
+    private static void servesMorePartitionsThanANodeHasFilesFor(ServeCluster cluster) throws Exception {
+        Map<String, Object> config = Map.of("bootstrap.servers", cluster.bootstrap());
+        try (var kafka = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int n = 0; n < FILES_MAX / PARTITIONS_EACH; n++) {
+                var topic = "many-" + n;
+                create(cluster, topic, PARTITIONS_EACH, Map.of());
+                var sent = IntStream.range(0, PARTITIONS_EACH)
+                        .mapToObj(partition -> kafka.send(new ProducerRecord<>(topic, partition, null, new byte[1])))
+                        .toList();
+                for (var record : sent) {
+                    assertEquals(0, record.get().offset());
+                }
             }
-        });
-        assertTrue(
-                refused.error().message().contains("raise its limit of open files, now " + FILES_MAX),
-                refused::getMessage);
+        }
+        for (int id : cluster.ids()) {
+            assertFalse(cluster.log(id).contains("Too many open files"), () -> cluster.tail(id));
+        }
     }
 
     private static final class Answer implements ProduceStream.Listener {
