@@ -9,6 +9,8 @@ import io.takhin.daemon.storage.recover.LogRecovery;
 import io.takhin.daemon.storage.segment.ReleasableSegments;
 import io.takhin.daemon.storage.verify.CorruptLogException;
 import io.takhin.daemon.storage.verify.PartitionDirectory;
+import io.takhin.daemon.storage.verify.SegmentFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.LocalLog;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogLoader;
 import org.apache.kafka.storage.internals.log.LogOffsetsListener;
+import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
@@ -94,7 +98,7 @@ public final class LogOpener {
         LogRecovery.inspect(files, lastRun);
         try {
             var config = rules.logConfig(topic.configs());
-            var opened = load(directory, rules.withIndexBytes(topic.configs(), indexBytes(files)), lastRun, scheduler);
+            var opened = load(files, rules.withIndexBytes(topic.configs(), indexBytes(files)), lastRun, scheduler);
             // Kafka's metrics would add five gauges for each log to a global registry. takhin has metrics of its own.
             opened.log.removeLogMetrics();
             opened.log.updateConfig(config);
@@ -112,7 +116,9 @@ public final class LogOpener {
     }
 
     /** As {@link UnifiedLog#create}, but with our own {@link LeaderEpochFile}. */
-    private Opened load(Path path, LogConfig config, LastShutdown lastRun, LogScheduler scheduler) throws IOException {
+    private Opened load(PartitionDirectory files, LogConfig config, LastShutdown lastRun, LogScheduler scheduler)
+            throws IOException {
+        var path = files.path();
         Files.createDirectories(path);
         var directory = path.toFile();
         var name = UnifiedLog.parseTopicPartitionName(directory);
@@ -120,8 +126,8 @@ public final class LogOpener {
         var epochFile = new LeaderEpochFile(path, failure);
         var tasks = new LogTasks(scheduler);
         var epochs = new LeaderEpochFileCache(name, epochFile, tasks);
-        var producerStates = new ProducerStates(
-                name, directory, Math.toIntExact(options.maxTransactionTimeout().toMillis()), producers, time);
+        rebuildMissingIndexes(files, name, config, lastRun, epochs);
+        var producerStates = producerStates(name, directory);
         var current = new AtomicReference<Supplier<LogConfig>>(() -> config);
         var segments = new ReleasableSegments(
                 name, () -> Objects.requireNonNull(current.get()).get(), time);
@@ -170,6 +176,50 @@ public final class LogOpener {
                 false,
                 LogOffsetsListener.NO_OP_OFFSETS_LISTENER);
         return new Opened(log, local, segments, epochFile, tasks, new SegmentWriteback(log, scheduler), failure);
+    }
+
+    private ProducerStates producerStates(TopicPartition name, File directory) throws IOException {
+        return new ProducerStates(
+                name, directory, Math.toIntExact(options.maxTransactionTimeout().toMillis()), producers, time);
+    }
+
+    /**
+     * Recovers the segments that have no offset index. Kafka's loader would do that before it adds them to the
+     * {@link ReleasableSegments}, and so with all their producers in memory.
+     */
+    private void rebuildMissingIndexes(
+            PartitionDirectory files,
+            TopicPartition name,
+            LogConfig config,
+            LastShutdown lastRun,
+            LeaderEpochFileCache epochs)
+            throws IOException {
+        var existing = files.segments();
+        // Only the loader knows which segments remain after an interrupted compaction.
+        if (files.swapping() || existing.stream().noneMatch(LogOpener::lacksIndex)) {
+            return;
+        }
+        var directory = files.path().toFile();
+        try (var segments = new ReleasableSegments(name, () -> config, time)) {
+            for (var each : existing.stream()
+                    .filter(segment -> Files.exists(segment.log()))
+                    .toList()) {
+                var states = lacksIndex(each) ? producerStates(name, directory) : null;
+                if (states != null) {
+                    UnifiedLog.rebuildProducerState(
+                            states, segments, lastRun.startOffset(), each.baseOffset(), time, false, "");
+                }
+                segments.add(LogSegment.open(directory, each.baseOffset(), config, time, true, 0, false, ""));
+                if (states != null) {
+                    segments.activeSegment().recover(states, epochs);
+                    states.takeSnapshot();
+                }
+            }
+        }
+    }
+
+    private static boolean lacksIndex(SegmentFiles segment) {
+        return Files.notExists(segment.offsetIndex()) && segment.log().toFile().length() > 0;
     }
 
     /** Kafka can't open the last segment with smaller indexes than it has. */

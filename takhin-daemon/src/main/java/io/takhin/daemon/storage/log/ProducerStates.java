@@ -47,7 +47,10 @@ final class ProducerStates extends ProducerStateManager {
         }
     }
 
-    /** Kafka recovers a segment that has no index with a manager of its own, whose snapshot has every producer. */
+    /**
+     * After an interrupted compaction, Kafka may recover a segment with a manager of its own, whose snapshot has every
+     * producer.
+     */
     @Override
     public void loadProducerEntry(ProducerStateEntry entry) {
         if (TransactionalProducers.isTransactional(entry)) {
