@@ -14,6 +14,7 @@ import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchEvent;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * A point at which a node crashes as if it was killed, in three words:
@@ -52,9 +53,18 @@ final class FaultPoint {
         return words.length == 3 ? new FaultPoint(words[0], words[1], words[2]) : new FaultPoint("", "", "");
     }
 
+    /** Whether a point names a kind of file, a step of a copy, or a method. */
+    static boolean exists(String point) {
+        var methods = Stream.of(ReplicaStore.class, ReplicaLog.class)
+                .flatMap(type -> Stream.of(type.getMethods()))
+                .map(Method::getName);
+        return Stream.concat(Stream.of("snapshot", "raft", "copy", "installed"), methods)
+                .anyMatch(name -> point.startsWith(name + " "));
+    }
+
     /** Whether the point is within the copy of a leader's snapshot. */
     static boolean isTransfer(String point) {
-        return point.startsWith("startAt") || point.startsWith("copy") || point.startsWith("installed");
+        return point.startsWith("resetTo") || point.startsWith("copy") || point.startsWith("installed");
     }
 
     /** A store whose calls crash the node at the point. */

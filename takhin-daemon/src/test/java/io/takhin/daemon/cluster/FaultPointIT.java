@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * One of three nodes is killed at each step of writing to its disk, while all of them produce, and topics are created,
  * trimmed and deleted. {@code -Dtakhin.points=all} tests all steps, {@code -Dtakhin.rounds} repeats them, and any other
- * value is a single {@link FaultPoint}.
+ * value is a comma-separated list of {@link FaultPoint}s.
  */
 @Tag("long")
 class FaultPointIT {
@@ -44,15 +44,15 @@ class FaultPointIT {
             "delete after 1",
             "trimTo before 2",
             "installed after 2",
-            "create before 1",
-            "create after 1",
+            "place before 1",
+            "place after 1",
             "appendCommitted before 20",
             "appendCommitted after 20",
             "raft created log_inprogress",
             "delete after 2",
             "trimTo before 9",
-            "startAt before 1",
-            "startAt after 1",
+            "resetTo before 1",
+            "resetTo after 1",
             "copy before 1",
             "copy after 1",
             "installed after 1");
@@ -69,8 +69,14 @@ class FaultPointIT {
                         .limit(Integer.getInteger("takhin.rounds", 1))
                         .flatMap(all -> all)
                         .toList();
-            default -> List.of(wanted);
+            default -> List.of(wanted.split(",", -1));
         };
+    }
+
+    /** Most points run only in soak runs, so a renamed method would go unnoticed for long. */
+    @Test
+    void namesOnlyPointsThatExist() {
+        OTHERS.forEach(point -> assertTrue(FaultPoint.exists(point), point));
     }
 
     @Test
