@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
@@ -21,14 +22,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
+import org.apache.kafka.storage.internals.log.LazyIndex;
 import org.apache.kafka.storage.internals.log.LocalLog;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogLoader;
 import org.apache.kafka.storage.internals.log.LogOffsetsListener;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 
@@ -184,8 +189,8 @@ public final class LogOpener {
     }
 
     /**
-     * Recovers the segments that have no offset index. Kafka's loader would do that before it adds them to the
-     * {@link ReleasableSegments}, and so with all their producers in memory.
+     * Recovers the segments that have no offset index. Kafka's loader would do that with all their producers in memory,
+     * and would not repeat it after a crash.
      */
     private void rebuildMissingIndexes(
             PartitionDirectory files,
@@ -204,18 +209,44 @@ public final class LogOpener {
             for (var each : existing.stream()
                     .filter(segment -> Files.exists(segment.log()))
                     .toList()) {
-                var states = lacksIndex(each) ? producerStates(name, directory) : null;
-                if (states != null) {
+                if (lacksIndex(each)) {
+                    var states = producerStates(name, directory);
                     UnifiedLog.rebuildProducerState(
                             states, segments, lastRun.startOffset(), each.baseOffset(), time, false, "");
+                    rebuildIndexes(each, config, states, epochs);
                 }
                 segments.add(LogSegment.open(directory, each.baseOffset(), config, time, true, 0, false, ""));
-                if (states != null) {
-                    segments.activeSegment().recover(states, epochs);
-                    states.takeSnapshot();
-                }
             }
         }
+    }
+
+    /**
+     * The offset index gets its name last, so that an interrupted rebuild is repeated. Otherwise nothing would notice
+     * an incomplete index of aborted transactions.
+     */
+    private void rebuildIndexes(
+            SegmentFiles files, LogConfig config, ProducerStates states, LeaderEpochFileCache epochs)
+            throws IOException {
+        long base = files.baseOffset();
+        var directory = files.log().resolveSibling("").toFile();
+        // Kafka's loader removes files with this suffix.
+        var unfinished = LogFileUtils.offsetIndexFile(directory, base, LogFileUtils.DELETED_FILE_SUFFIX);
+        Files.deleteIfExists(unfinished.toPath());
+        try (var segment = new LogSegment(
+                FileRecords.open(files.log().toFile()),
+                LazyIndex.forOffset(unfinished, base, config.maxIndexSize),
+                LazyIndex.forTime(files.timeIndex().toFile(), base, config.maxIndexSize),
+                new TransactionIndex(base, LogFileUtils.transactionIndexFile(directory, base)),
+                base,
+                config.indexInterval,
+                0,
+                time)) {
+            segment.recover(states, epochs);
+            segment.flush();
+        }
+        states.takeSnapshot();
+        DurableFiles.syncDirectory(directory.toPath());
+        Files.move(unfinished.toPath(), files.offsetIndex());
     }
 
     private static boolean lacksIndex(SegmentFiles segment) {
