@@ -21,6 +21,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
+import io.takhin.daemon.JavaCommand;
 import io.takhin.testing.FakeProvider;
 import java.io.IOException;
 import java.net.Socket;
@@ -324,11 +325,12 @@ class OidcIT {
     void loadsNeitherItNorShareGroupsUntilTheyAreUsed(@TempDir Path data) throws Exception {
         // Given
         var classes = data.resolve("classes");
-        var settings = Map.of(
-                "TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext", "JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + classes);
+        // Without the start cache, which loads the classes of its training.
+        var program = JavaCommand.of(ServeMain.class, "-Xmx512m", "-Xlog:class+load:file=" + classes);
+        var settings = Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext");
 
         // When
-        try (var _ = ServeProcess.start(data.resolve("data"), settings)) {
+        try (var _ = ServeProcess.start(program, data.resolve("data"), settings)) {
             secure(data.resolve("data"));
         }
 
