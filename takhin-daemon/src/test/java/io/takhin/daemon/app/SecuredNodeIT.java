@@ -587,7 +587,8 @@ class SecuredNodeIT {
         assertEquals(101, described.size(), described::toString);
         assertEquals(
                 List.of(
-                        "changed | User:local:root | 127.0.0.1 | user.put | judy | done | 1",
+                        "changed | User:local:" + System.getProperty("user.name")
+                                + " | 127.0.0.1 | user.put | judy | done | 1",
                         "changed | User:judy | 127.0.0.1 | CreateTopics | audited | done | 1",
                         "changed | User:judy | 127.0.0.1 | CreateAcls | added: allow User:trent read on topic * | done"
                                 + " | 1",
