@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The client of partitions.sh: {@code ManyPartitions BOOTSTRAP create|fill|write|read|gap PARTITIONS [PID...]}, in topics of at most 100
+ * The client of partitions.sh and logs.sh: {@code ManyPartitions BOOTSTRAP create|fill|write|read|gap PARTITIONS [PID...]}, in topics of at most 100
  * partitions. {@code fill} writes one record to each partition. {@code write} writes to up to 500 partitions, one after
  * the other, and prints the 50th and 99th percentile of the time that this takes, in ms; {@code read} fetches from as many others.
  * {@code gap} kills the leader of a partition,
@@ -34,10 +34,11 @@ public final class ManyPartitions {
         switch (args[1]) {
             case "create" -> {
                 try (var admin = Admin.create(config)) {
-                    admin.createTopics(List.of(new NewTopic("warm", 6, (short) 3))).all().get();
+                    short replicas = (short) Math.min(3, args[0].split(",").length);
+                    admin.createTopics(List.of(new NewTopic("warm", 6, replicas))).all().get();
                     for (int from = 0; from < topics; from += TOPICS_AT_ONCE) {
                         var some = IntStream.range(from, Math.min(topics, from + TOPICS_AT_ONCE));
-                        admin.createTopics(some.mapToObj(n -> new NewTopic("many-" + n, each, (short) 3)).toList()).all().get();
+                        admin.createTopics(some.mapToObj(n -> new NewTopic("many-" + n, each, replicas)).toList()).all().get();
                     }
                 }
             }
@@ -112,7 +113,7 @@ public final class ManyPartitions {
 
     private static void printPercentiles(List<Double> ms) {
         var sorted = ms.stream().sorted().toList();
-        System.out.printf("%.1f, %.1f%n", sorted.get(ms.size() / 2), sorted.get(ms.size() * 99 / 100));
+        System.out.printf("%.2f, %.2f%n", sorted.get(ms.size() / 2), sorted.get(ms.size() * 99 / 100));
     }
 
     private static KafkaProducer<byte[], byte[]> producer(Map<String, Object> config) {

@@ -26,7 +26,7 @@ _takhin_words() {
     'snapshot') REPLY='create' ;;
     'backup') REPLY='status create list verify restore-topic restore' ;;
     'mirror') REPLY='check create list status verify sync promote alter pause resume delete' ;;
-    'recover') REPLY='group inspect force rejoin' ;;
+    'recover') REPLY='group partition inspect force rejoin' ;;
     'context') REPLY='add use list show remove' ;;
     'config') REPLY='explain validate schema' ;;
     *) REPLY= ;;
@@ -119,6 +119,7 @@ _takhin_options() {
     'mirror delete') REPLY='--delete-topics --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'backup restore') REPLY='--to --data-dir --id --raft --config --cluster --timeline --key-file --allow-incomplete --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover group') REPLY='--allow-empty --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
+    'recover partition') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover inspect') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover force') REPLY='--data-dir --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
     'recover rejoin') REPLY='--data-dir --force --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-cluster --help' ;;
@@ -341,6 +342,7 @@ _takhin_argument() {
     'mirror sync '*) REPLY='group+' ;;
     'mirror promote '*) REPLY='topic+' ;;
     'backup restore 0') REPLY='file' ;;
+    'recover partition 0') REPLY='topic' ;;
     'recover inspect '*) REPLY='directory+' ;;
     'context use 0') REPLY='context' ;;
     'context show 0') REPLY='context' ;;

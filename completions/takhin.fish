@@ -151,6 +151,7 @@ function __takhin_words
         case 'recover'
             printf '%s\t%s\n' \
                 'group' 'recover partitions that permanently lost their majority' \
+                'partition' 'recover a partition that has no intact replica' \
                 'inspect' 'compare the Raft logs of stopped nodes' \
                 'force' 'make a stopped node the only voter' \
                 'rejoin' 'prepare a stopped node to return with its replicas'
@@ -1412,6 +1413,19 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-cluster' 'allow changes in this protected context' \
                 '--help' 'print this help'
+        case 'recover partition'
+            printf '%s\t%s\n' \
+                '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-cluster' 'allow changes in this protected context' \
+                '--help' 'print this help'
         case 'recover inspect'
             printf '%s\t%s\n' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
@@ -2053,6 +2067,8 @@ function __takhin_argument
             echo 'topic+'
         case 'backup restore 0'
             echo 'file'
+        case 'recover partition 0'
+            echo 'topic'
         case 'recover inspect *'
             echo 'directory+'
         case 'context use 0'

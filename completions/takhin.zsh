@@ -188,6 +188,7 @@ _takhin_words() {
     ('recover')
       reply=(
         'group:recover partitions that permanently lost their majority'
+        'partition:recover a partition that has no intact replica'
         'inspect:compare the Raft logs of stopped nodes'
         'force:make a stopped node the only voter'
         'rejoin:prepare a stopped node to return with its replicas'
@@ -1622,6 +1623,21 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
+    ('recover partition')
+      reply=(
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-cluster:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
     ('recover inspect')
       reply=(
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
@@ -2107,6 +2123,7 @@ _takhin_argument() {
     ('mirror sync '*) REPLY='group+' ;;
     ('mirror promote '*) REPLY='topic+' ;;
     ('backup restore 0') REPLY='file' ;;
+    ('recover partition 0') REPLY='topic' ;;
     ('recover inspect '*) REPLY='directory+' ;;
     ('context use 0') REPLY='context' ;;
     ('context show 0') REPLY='context' ;;

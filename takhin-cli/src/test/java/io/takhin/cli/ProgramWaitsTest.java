@@ -40,9 +40,7 @@ class ProgramWaitsTest {
             // Another thread is ending the process.
             "Serve",
             // Parks until a heartbeat is due; new entries and replies unpark it.
-            "PeerAppender",
-            // Opens a file again while it is renamed, a limited number of times.
-            "ReleasableChannel");
+            "PeerAppender");
 
     private static final Set<String> TIMED_METHODS = Set.of("sleep", "parkNanos", "parkUntil", "yield", "onSpinWait");
 

@@ -14,10 +14,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.AppendRequest;
 import io.takhin.daemon.port.log.ClientAppends;
@@ -118,24 +121,51 @@ class DaemonArchitectureTest {
             .definedBy(STORAGE)
             .layer("compact")
             .definedBy(STORAGE + ".compact")
+            .layer("digest")
+            .definedBy(STORAGE + ".digest")
             .layer("log")
             .definedBy(STORAGE + ".log")
-            .layer("recover")
-            .definedBy(STORAGE + ".recover")
-            .layer("verify")
-            .definedBy(STORAGE + ".verify")
+            .layer("repair")
+            .definedBy(STORAGE + ".repair")
+            .layer("validate")
+            .definedBy(STORAGE + ".validate")
             .layer("segment")
             .definedBy(STORAGE + ".segment")
+            .layer("config")
+            .definedBy(STORAGE + ".config")
             .whereLayer("store")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("compact")
             .mayOnlyBeAccessedByLayers("store")
+            .whereLayer("repair")
+            .mayOnlyBeAccessedByLayers("store")
+            .whereLayer("digest")
+            .mayOnlyBeAccessedByLayers("store")
+            .whereLayer("validate")
+            .mayOnlyBeAccessedByLayers("store", "compact", "digest")
             .whereLayer("log")
-            .mayOnlyBeAccessedByLayers("store", "compact")
-            .whereLayer("recover")
-            .mayOnlyBeAccessedByLayers("store", "compact", "log")
-            .whereLayer("verify")
-            .mayOnlyBeAccessedByLayers("store", "compact", "log", "recover");
+            .mayOnlyBeAccessedByLayers("store", "compact", "repair")
+            .whereLayer("segment")
+            .mayOnlyBeAccessedByLayers("store", "compact", "digest", "repair", "log")
+            .whereLayer("config")
+            .mayOnlyBeAccessedByLayers("store", "compact");
+
+    @ArchTest
+    static final ArchRule storageHasNoCycleOfClasses = slices().assignedFrom(new SliceAssignment() {
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                    return type.getName().startsWith(STORAGE)
+                            ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
+                            : SliceIdentifier.ignore();
+                }
+
+                @Override
+                public String getDescription() {
+                    return "the top-level classes of storage";
+                }
+            })
+            .should()
+            .beFreeOfCycles();
 
     @ArchTest
     static final ArchRule onlyAppSeesAdapters = noClasses()

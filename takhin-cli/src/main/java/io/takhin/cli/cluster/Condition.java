@@ -48,6 +48,7 @@ sealed interface Condition {
             "mirror-failing",
             "not-compacted",
             "replica-repaired",
+            "logs-lost",
             "transaction-overdue");
 
     /** The health problems that keep these conditions from holding. */

@@ -49,10 +49,11 @@ public record ClusterVerifyCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("cluster verify", "compare the replicas on all nodes")
-                .details("Every replica of every Raft group hashes its state at the same log index. Exits 0 if all"
-                        + " hashes match, and 10 naming the replica that differs or does not answer. Compacted"
-                        + " topics are not compared. Every node reads all other records, so large clusters need a"
-                        + " longer --timeout. -o name prints the nodes that differ.")
+                .details("Every replica of every Raft group hashes its state at the same log index: offsets, records"
+                        + " and aborted transactions, and in compacted logs the newest record of each key. Exits"
+                        + " 0 if all hashes match, and 10 naming the replica that differs, is damaged or does not"
+                        + " answer. Every node reads all records, also a standalone node, so large clusters need"
+                        + " a longer --timeout. -o name prints the nodes that differ.")
                 .exits(ExitCode.NO_LEADER, ExitCode.CONDITION_FALSE)
                 .example("takhin cluster verify --timeout 10m", "check that all replicas are identical")
                 .output(ClusterVerify.Reply.class)

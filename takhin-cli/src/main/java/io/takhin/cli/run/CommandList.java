@@ -115,6 +115,7 @@ final class CommandList {
             new Entry("mirror delete", Section.CLUSTER),
             new Entry("backup restore", Section.DAEMON),
             new Entry("recover group", Section.CLUSTER),
+            new Entry("recover partition", Section.CLUSTER),
             new Entry("recover inspect", Section.DAEMON),
             new Entry("recover force", Section.DAEMON),
             new Entry("recover rejoin", Section.DAEMON),

@@ -13,6 +13,7 @@ import io.takhin.cli.cluster.ClusterInfoCommand;
 import io.takhin.cli.cluster.ClusterUpgradeCommand;
 import io.takhin.cli.cluster.HealthCommand;
 import io.takhin.cli.cluster.RecoverGroupCommand;
+import io.takhin.cli.cluster.RecoverPartitionCommand;
 import io.takhin.cli.cluster.UiCommand;
 import io.takhin.cli.cluster.WaitCommand;
 import io.takhin.cli.command.Catalogue;
@@ -208,6 +209,7 @@ public final class Commands {
             case "backup restore-topic" -> new BackupRestoreTopicCommand(clients);
             case "backup restore" -> new BackupRestoreCommand();
             case "recover group" -> new RecoverGroupCommand(clients);
+            case "recover partition" -> new RecoverPartitionCommand(clients);
             case "recover inspect" -> new RecoverInspectCommand();
             case "recover force" -> new RecoverForceCommand();
             case "recover rejoin" -> new RecoverRejoinCommand();

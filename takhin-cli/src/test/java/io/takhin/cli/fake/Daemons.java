@@ -3,12 +3,14 @@ package io.takhin.cli.fake;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.junit.process.ChildProcesses;
 import io.takhin.junit.process.LocalNodes;
 import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ public final class Daemons implements AutoCloseable {
     private static final String DEADLINE = "2m";
 
     private final LocalNodes nodes = new LocalNodes();
+    private final List<Process> standalone = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
 
     /** Sets environment variables for the nodes that are started from now on, instead of earlier ones. */
@@ -43,6 +46,16 @@ public final class Daemons implements AutoCloseable {
     /** Starts a node with an existing directory, and waits until it is ready. */
     public void startRestored(int id, Path data) throws IOException {
         start(id, data);
+        awaitReady(id, data);
+    }
+
+    /** Starts a standalone node, and waits until it is ready. */
+    public void startStandalone(int id, Path data) throws IOException {
+        var log = data.resolveSibling(data.getFileName() + ".log");
+        var words =
+                List.of("serve", "--dev", "--data-dir", data.toString(), "--admin", admin(id), "--kafka", kafka(id));
+        standalone.add(ChildProcesses.start(
+                JavaProcess.forNode(id, ProgramCommand.of(words)), environment, Redirect.appendTo(log.toFile()), log));
         awaitReady(id, data);
     }
 
@@ -120,5 +133,6 @@ public final class Daemons implements AutoCloseable {
     @Override
     public void close() {
         nodes.close();
+        standalone.forEach(process -> process.destroyForcibly().onExit().join());
     }
 }

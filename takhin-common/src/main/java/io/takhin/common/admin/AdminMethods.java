@@ -7,6 +7,7 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterId;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.HealthAcknowledge;
@@ -309,6 +310,14 @@ public final class AdminMethods {
                     CHANGE,
                     "Continues a data group with the data of one node after it has permanently lost its majority.");
 
+    public static final AdminMethod<ClusterRecoverPartition.Request, ClusterRecoverPartition.Reply>
+            CLUSTER_RECOVER_PARTITION = new AdminMethod<>(
+                    "cluster.recover-partition",
+                    ClusterRecoverPartition.Request.class,
+                    ClusterRecoverPartition.Reply.class,
+                    CHANGE,
+                    "Continues a partition that has no intact replica with the valid batches of all reachable ones.");
+
     public static final AdminMethod<HealthAcknowledge.Request, HealthAcknowledge.Reply> HEALTH_ACKNOWLEDGE =
             new AdminMethod<>(
                     "health.acknowledge",
@@ -386,6 +395,7 @@ public final class AdminMethods {
                 CLUSTER_UPGRADE,
                 CLUSTER_BALANCE,
                 CLUSTER_RECOVER_GROUP,
+                CLUSTER_RECOVER_PARTITION,
                 SNAPSHOT_CREATE,
                 BACKUP_CUT,
                 RESTORE_BEGIN,

@@ -15,7 +15,7 @@ public record StorageConfig(
         Duration flushInterval,
 
         @Setting(value = "30s", min = "1s", max = "1h")
-        @Doc("How often the recovery point advances; after a crash, records after it are read and checked.")
+        @Doc("How often manifests are stored; after a crash, a standalone node reads the records after them.")
         Duration checkpointInterval,
 
         @Limit("records and new partitions are refused until more is free; consumer groups and transaction markers"

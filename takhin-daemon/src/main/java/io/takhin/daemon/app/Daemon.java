@@ -19,7 +19,7 @@ import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
-import io.takhin.daemon.storage.verify.DecompressedSize;
+import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -180,6 +180,7 @@ final class Daemon implements AutoCloseable {
         boolean started = false;
         try {
             UnfinishedRestore.requireNone(directory.path());
+            new LogsVolume(directory.path()).require();
             // A damaged identity is refused before anything listens.
             var _ = NodeIdentity.of(directory.path());
             var daemon = new Daemon(configuration, version, log, directory);

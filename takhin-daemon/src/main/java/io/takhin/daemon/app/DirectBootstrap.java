@@ -20,7 +20,7 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.RetentionLimit;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +47,10 @@ record DirectBootstrap(
         var meta = data.resolve("meta");
         var commands = FileCommandLog.open(commands(data));
         var store = ChronicleMetadataStore.open(meta);
-        var logs = new KafkaReplicaStore(
-                LogOptions.of(configuration, data.resolve("logs"), memory), rules, ChroniclePartitionTable.open(meta));
+        var logs = new DiskLogStore(
+                LogOptions.of(configuration, data.resolve("logs"), memory).standalone(syncedOffsets(data)),
+                rules,
+                ChroniclePartitionTable.open(meta));
         var ports = new DirectPorts(
                 logs,
                 rules,
@@ -68,6 +70,11 @@ record DirectBootstrap(
     /** Whether a data directory has the metadata of a standalone node. */
     static boolean hasMetadata(Path data) {
         return Files.exists(commands(data));
+    }
+
+    /** The file that says how far the logs of a standalone node are synced. */
+    static Path syncedOffsets(Path data) {
+        return data.resolve("meta").resolve("offsets");
     }
 
     /** The command log of a standalone node. */

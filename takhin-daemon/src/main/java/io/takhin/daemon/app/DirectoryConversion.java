@@ -16,7 +16,7 @@ import io.takhin.daemon.direct.CommandReplay;
 import io.takhin.daemon.direct.FileCommandLog;
 import io.takhin.daemon.direct.ProducerSnapshot;
 import io.takhin.daemon.port.IdSource;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,12 +93,15 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
      */
     Converted run(String wanted, String address) throws IOException {
         DurableFiles.deleteTree(data.resolve("snapshots"));
+        new LogsVolume(data).require();
         RaftVolume.clear(data);
         RaftVolume.link(data, configuration.raft().dir());
         var image = image(DirectBootstrap.commands(data), wanted);
         int id = configuration.node().id();
         var ids = new RaftGroupIds(image.clusterId(), image.dataGroups());
-        var store = new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), LogOptions.rules(configuration));
+        var store = new DiskLogStore(
+                StorageOptions.in(data.resolve("logs")).standalone(DirectBootstrap.syncedOffsets(data)),
+                LogOptions.rules(configuration));
         try (store) {
             store.open(image.topics(), (_, _) -> {});
             var producers = recover(store);
@@ -115,14 +118,15 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         return new Converted(image.clusterId(), image.topics().size());
     }
 
-    /** Deletes the command log and the snapshot of the producers, which a cluster does not use. */
+    /** Deletes the command log, the synced offsets and the snapshot of the producers, which a cluster does not use. */
     void finish() throws IOException {
         DurableFiles.delete(ProducerSnapshot.in(data).file());
+        DurableFiles.delete(DirectBootstrap.syncedOffsets(data));
         DurableFiles.deleteTree(DirectBootstrap.commands(data));
         reached.accept(Step.COMMANDS_DELETED);
     }
 
-    private Map<PartitionId, Producers> recover(KafkaReplicaStore store) throws IOException {
+    private Map<PartitionId, Producers> recover(DiskLogStore store) throws IOException {
         for (var partition : store.partitions()) {
             var log = store.log(partition).orElseThrow();
             log.flush();

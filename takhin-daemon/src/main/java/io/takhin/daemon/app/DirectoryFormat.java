@@ -17,7 +17,7 @@ import java.util.List;
 public final class DirectoryFormat {
 
     /** The only format that this build reads. Raise it with every change that has no migration and no feature level. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     static final String FILE = "format.json";
 

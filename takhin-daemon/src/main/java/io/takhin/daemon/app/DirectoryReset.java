@@ -22,6 +22,7 @@ public final class DirectoryReset {
     /** The names of a node's files in its directory. */
     private static final Set<String> OWN = Set.of(
             "logs",
+            LogsVolume.FILE,
             "meta",
             "raft",
             "raft-removed",
@@ -34,7 +35,8 @@ public final class DirectoryReset {
             "oidc-keys.json",
             "admin.sock");
 
-    private static final Set<String> BEFORE_JOINING = Set.of("tls", "access-enforced", "oidc-keys.json", "admin.sock");
+    private static final Set<String> BEFORE_JOINING =
+            Set.of(LogsVolume.FILE, "tls", "access-enforced", "oidc-keys.json", "admin.sock");
 
     private static final String RECOVERY_PREFIX = "before-recovery-";
     private static final String TEMPORARY_SUFFIX = ".tmp";

@@ -26,7 +26,7 @@ import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.port.SaltSecret;
 import io.takhin.daemon.port.log.OfflineCause;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.tls.NodeName;
@@ -216,8 +216,8 @@ public final class DirectoryRestore {
     }
 
     /** The logs of a data directory, not yet opened. */
-    static KafkaReplicaStore logs(Path directory) {
-        return new KafkaReplicaStore(StorageOptions.in(directory.resolve("logs")), new KafkaTopicConfigRules(Map.of()));
+    static DiskLogStore logs(Path directory) {
+        return new DiskLogStore(StorageOptions.in(directory.resolve("logs")), new KafkaTopicConfigRules(Map.of()));
     }
 
     /** The metadata of the new cluster, decided by the same rules as in a running one. */

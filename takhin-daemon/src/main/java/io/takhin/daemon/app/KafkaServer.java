@@ -43,7 +43,7 @@ import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.log.ClientAppends;
 import io.takhin.daemon.port.log.TopicConfigRules;
-import io.takhin.daemon.storage.verify.DecompressedSize;
+import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -20,12 +20,12 @@ final class LogOptions {
                 StorageOptions.in(logs).openThreads(),
                 storage.checkpointInterval(),
                 storage.cleanerInterval(),
-                storage.maxTransactionTimeout(),
                 storage.cleanerBuffer().bytesInt(),
                 Math.min(
                         configuration.limits().decompressedBatchBytes().bytes(),
                         memory.largeBatches().bytesMax()),
-                storage.scrubRate().bytes());
+                storage.scrubRate().bytes(),
+                null);
     }
 
     /** The rules for topic configs; refuses invalid defaults with USAGE. */

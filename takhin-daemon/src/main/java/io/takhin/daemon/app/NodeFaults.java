@@ -5,7 +5,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.port.FaultHandler;
-import io.takhin.daemon.storage.KafkaLogStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +51,7 @@ final class NodeFaults implements FaultHandler {
     private volatile Skipped repaired = Skipped.NONE;
     private final AtomicLong repairs = new AtomicLong();
     private volatile Supplier<Map<PartitionId, String>> damage = Map::of;
+    private volatile Supplier<Optional<String>> lostLogs = Optional::empty;
     private volatile @Nullable Limits limits;
     private final CompletableFuture<End> end = new CompletableFuture<>();
 
@@ -132,9 +133,10 @@ final class NodeFaults implements FaultHandler {
     }
 
     /** Sets the sources of logs that can't be compacted, and of damaged logs that are not repaired, for the health. */
-    void watchLogs(KafkaLogStore logs) {
+    void watchLogs(DiskLogStore logs) {
         compaction = logs::compactionProblems;
         damage = logs::damages;
+        lostLogs = logs::lostDirectory;
     }
 
     /** Sets the source of warnings about long-lived state on the heap, for the health. */
@@ -175,6 +177,10 @@ final class NodeFaults implements FaultHandler {
         int records = deleteUnreadable ? deletion.getAsInt() : 0;
         synchronized (this) {
             int count = skipped.count + repaired.count;
+            if (lostLogs.get().isPresent()) {
+                lostLogs = Optional::empty;
+                count++;
+            }
             skipped = Skipped.NONE;
             repaired = Skipped.NONE;
             return count + records;
@@ -196,6 +202,12 @@ final class NodeFaults implements FaultHandler {
         }
         watched.forEach((code, source) -> source.get().ifPresent(text -> reasons.add(new Health.Reason(code, text))));
         coordinators.get().ifPresent(text -> reasons.add(new Health.Reason("record-skipped", text)));
+        lostLogs.get()
+                .ifPresent(text -> reasons.add(new Health.Reason(
+                        "logs-lost",
+                        text
+                                + "; it copies those that other nodes have. Check its volume, then run"
+                                + " takhin health --acknowledge")));
         var replaced = repaired;
         if (replaced.count > 0) {
             reasons.add(new Health.Reason(

@@ -23,7 +23,7 @@ import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.security.NodeCertificates;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
@@ -87,7 +87,7 @@ final class RaftBootstrap implements AutoCloseable {
         RemovedMark.refuse(data);
         var options = options(data);
         var store = ChronicleMetadataStore.open(data.resolve("meta"));
-        var logs = new KafkaReplicaStore(
+        var logs = new DiskLogStore(
                 LogOptions.of(configuration, data.resolve("logs"), memory),
                 rules,
                 ChroniclePartitionTable.open(data.resolve("meta")));

@@ -8,11 +8,12 @@ import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.MirroredBatches;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.ProducerRebuild;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.kafka.txn.RestoredTransactions;
 import io.takhin.daemon.port.log.ReplicaLog;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class RestoredRecords {
     private final BackupInput input;
     private final MetadataImage image;
     private final Replicas replicas;
-    private final KafkaReplicaStore store;
+    private final DiskLogStore store;
     private final RestoredTransactions transactions = new RestoredTransactions();
     private final long nowMs = System.currentTimeMillis();
     private final ProducerRebuild producers = new ProducerRebuild(ProducerRebuild.BYTES_MAX, nowMs);
@@ -40,7 +41,7 @@ final class RestoredRecords {
      *
      * @param image the metadata of the new cluster
      */
-    RestoredRecords(BackupInput input, MetadataImage image, Replicas replicas, KafkaReplicaStore store) {
+    RestoredRecords(BackupInput input, MetadataImage image, Replicas replicas, DiskLogStore store) {
         this.input = input;
         this.image = image;
         this.replicas = replicas;
@@ -72,7 +73,7 @@ final class RestoredRecords {
      * @return the size of the batches, in bytes
      */
     long fill(Consumer<BackupInput.Batches> observer, LongConsumer progress) throws IOException {
-        discardUnverifiable();
+        resume();
         long bytes = 0;
         for (var read = input.next(); read.isPresent(); read = input.next()) {
             var batches = read.get().batches();
@@ -97,20 +98,15 @@ final class RestoredRecords {
         return bytes;
     }
 
-    /**
-     * Empties the logs of an interrupted run in which lost records can't be noticed. After a power failure any
-     * unflushed segment may be short or missing. In a log without gaps, opening it has truncated it there.
-     */
-    private void discardUnverifiable() throws IOException {
+    /** Empties the damaged logs of an interrupted run, and removes the batches that it has added to the backup's. */
+    private void resume() throws IOException {
         for (var topic : image.topics()) {
             for (var id : topic.partitions().toList()) {
-                var log = replicas.log(id);
-                if (log.endOffset() > 0
-                        && (log.mayHaveGaps()
-                                || log.startOffset()
-                                        > input.point().partition(id).start())) {
-                    log.revertTo(0);
+                if (replicas.log(id).damage().isPresent()) {
+                    store.empty(topic, id);
+                    var _ = store.reopen(topic, id, OffsetRange.EMPTY);
                 }
+                replicas.log(id).revertTo(input.point().partition(id).end());
             }
         }
     }

@@ -248,6 +248,11 @@ final class GuardedBackend implements Backend {
     }
 
     @Override
+    public Outcome<PartitionStatus> checkStart(PartitionId partition, PartitionStatus status) {
+        return backend.checkStart(partition, status);
+    }
+
+    @Override
     public CompletableFuture<Outcome<PartitionStatus>> fetchStatus(PartitionId partition) {
         return backend.fetchStatus(partition);
     }

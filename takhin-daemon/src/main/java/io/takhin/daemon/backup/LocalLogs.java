@@ -7,6 +7,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -76,6 +77,11 @@ final class LocalLogs {
     }
 
     private ConsistentCut.Offsets offsets(Map<Integer, List<PartitionId>> byGroup, long deadline) {
+        // Read before the barriers, after which the logs must have reached them.
+        var ends = new HashMap<PartitionId, Long>();
+        byGroup.values().stream()
+                .flatMap(List::stream)
+                .forEach(id -> backend.replicatedState(id).ifPresent(state -> ends.put(id, state.endOffset())));
         // A lookup in one partition waits until this node has applied everything that its data group has committed.
         var barriers = new TreeMap<Integer, CompletableFuture<Outcome<OffsetAt>>>();
         byGroup.forEach((group, partitions) -> barriers.put(
@@ -91,7 +97,8 @@ final class LocalLogs {
         barriers.forEach((group, barrier) -> {
             try {
                 BackupPeers.done(barrier, deadline);
-                Objects.requireNonNull(byGroup.get(group)).forEach(id -> add(id, result, configs));
+                Objects.requireNonNull(byGroup.get(group))
+                        .forEach(id -> add(id, ends.getOrDefault(id, -1L), result, configs));
             } catch (IOException e) {
                 result.problems().add("data-" + group + " is unavailable: " + e.getMessage());
             }
@@ -99,9 +106,23 @@ final class LocalLogs {
         return result;
     }
 
+    /** The status of a log, unless it lacks offsets of the replicated state. */
+    private Outcome<PartitionStatus> status(PartitionId id, long endOffsetMin) {
+        return backend.status(id)
+                .flatMap(status -> status.highWatermark() >= endOffsetMin
+                        ? backend.checkStart(id, status)
+                        : Outcome.reject(
+                                Rejection.Reason.NOT_READY,
+                                "the replica of " + backend.metadata().nameOf(id) + " ends at offset "
+                                        + status.highWatermark() + " instead of " + endOffsetMin));
+    }
+
     private void add(
-            PartitionId id, ConsistentCut.Offsets result, Map<Map<String, String>, Map<String, String>> cache) {
-        var status = backend.status(id);
+            PartitionId id,
+            long endOffsetMin,
+            ConsistentCut.Offsets result,
+            Map<Map<String, String>, Map<String, String>> cache) {
+        var status = status(id, endOffsetMin);
         // After the status: a partition that has just changed its data group is then noticed by the caller.
         var topic = backend.metadata().topic(id.topicId());
         if (status instanceof Outcome.Rejected<PartitionStatus>(var rejection)) {
@@ -168,7 +189,10 @@ final class LocalLogs {
         }
 
         void fill() throws IOException {
-            var status = BackupPeers.done(backend.fetchStatus(upload.partition()), deadline);
+            var status = BackupPeers.done(
+                    backend.fetchStatus(upload.partition())
+                            .thenApply(found -> found.flatMap(known -> backend.checkStart(upload.partition(), known))),
+                    deadline);
             if (status.highWatermark() < upload.to()
                     && BackupPeers.done(end(upload.partition()), deadline).offset() < upload.to()) {
                 throw new IOException("the log was replaced: it ends before offset " + upload.to());

@@ -175,8 +175,11 @@ final class PeerRequestHandler implements PeerMessageHandler {
                 group.snapshotter().extend();
                 yield group.machine().answer(json);
             }
-            case ReplicaQuery.StartOffset _, ReplicaQuery.ValidRecords _, ReplicaQuery.TopicSizes _ ->
-                group.machine().answer(json);
+            case ReplicaQuery.StartOffset _,
+                    ReplicaQuery.ValidRecords _,
+                    ReplicaQuery.Salvage _,
+                    ReplicaQuery.Verified _,
+                    ReplicaQuery.TopicSizes _ -> group.machine().answer(json);
             case ReplicaQuery.Extents _, ReplicaQuery.Hash _, ReplicaQuery.TakeSnapshot _, ReplicaQuery.InspectLog _ ->
                 connected.admin.answer(group, query);
             case ReplicaQuery.Join _ -> throw new IOException("this node belongs to a cluster already");

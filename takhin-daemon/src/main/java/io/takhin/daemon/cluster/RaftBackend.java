@@ -138,10 +138,6 @@ public final class RaftBackend implements Backend {
                 ports.clock(),
                 ports.producerState(),
                 options.tuning().silenceMax());
-        groups.replicas()
-                .offline()
-                .replicatedIf(() -> !groups.metadata().isOpen()
-                        || groups.metadata().members().size() > 1);
         this.links = new RaftPeerLink(groups.metadata(), peers, registry);
         this.catchUp =
                 new StartupCatchUp(groups, closed::get, () -> threads.work().execute(groups::endReplay));

@@ -3,15 +3,17 @@ package io.takhin.daemon.direct;
 import io.takhin.common.net.BytePool;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
-import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.log.DamagedLogException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -211,41 +213,38 @@ final class AppendWorker {
             partition.resume();
             partition.signal();
         } catch (IOException e) {
-            space.check();
-            // A write to a mapped index does not name its cause, so any error counts as a full disk while it is full.
-            if (space.refusal(AppendOrigin.COORDINATOR).isEmpty()) {
-                failed(partition, e);
-            }
+            failed(partition, e);
         }
     }
 
     private void acknowledge() {
-        if (flushing instanceof FlushMode.BeforeAnswer(var pool)) {
-            flush(pool);
-        }
+        var unflushed =
+                flushing instanceof FlushMode.BeforeAnswer(var pool) ? flush(pool) : Map.<DirectPartition, String>of();
         for (var pending : unacknowledged) {
-            Outcome<Appended> outcome = pending.append()
-                    .partition()
-                    .refusal()
-                    .<Outcome<Appended>>map(refusal -> new Outcome.Unknown<>(refusal.message()))
-                    .orElseGet(() -> Outcome.done(pending.appended()));
-            answer(pending.append(), outcome);
+            var problem = unflushed.get(pending.append().partition());
+            answer(
+                    pending.append(),
+                    problem == null ? Outcome.done(pending.appended()) : new Outcome.Unknown<>(problem));
         }
         unacknowledged.clear();
         changed.forEach(DirectPartition::signal);
         changed.clear();
     }
 
-    private void flush(FlushPool pool) {
+    /** Flushes and publishes the changed logs. Returns the problem of each whose records may not be durable. */
+    private Map<DirectPartition, String> flush(FlushPool pool) {
+        var problems = new HashMap<DirectPartition, String>();
+        changed.forEach(
+                partition -> partition.refusal().ifPresent(refusal -> problems.put(partition, refusal.message())));
         var appended = changed.stream()
-                .filter(partition -> partition.refusal().isEmpty())
+                .filter(partition -> !problems.containsKey(partition))
                 .toList();
-        pool.flush(appended).forEach(this::failed);
-        for (var partition : appended) {
-            if (partition.refusal().isEmpty()) {
-                publish(partition);
-            }
-        }
+        pool.flush(appended).forEach((partition, e) -> {
+            failed(partition, e);
+            problems.put(partition, problem(partition, e));
+        });
+        appended.stream().filter(partition -> !problems.containsKey(partition)).forEach(this::publish);
+        return problems;
     }
 
     /** Makes all records of a log visible. Only this thread appends to it. */
@@ -264,8 +263,9 @@ final class AppendWorker {
 
     private void failed(DirectPartition partition, IOException e) {
         space.check();
-        if (!partition.suspendIfFull(e)
-                && partition.fail("log of partition " + partition.id() + " failed: " + e.getMessage())) {
+        if (!(e instanceof DamagedLogException)
+                && !partition.suspendIfFull(e)
+                && partition.fail(problem(partition, e))) {
             faults.storageFailed("log of partition " + partition.id(), e);
         }
     }
@@ -278,7 +278,11 @@ final class AppendWorker {
     }
 
     private static <T> Outcome<T> unknown(DirectPartition partition, IOException e) {
-        return new Outcome.Unknown<>("log of partition " + partition.id() + " failed: " + e.getMessage());
+        return new Outcome.Unknown<>(problem(partition, e));
+    }
+
+    private static String problem(DirectPartition partition, IOException e) {
+        return "log of partition " + partition.id() + " failed: " + e.getMessage();
     }
 
     private void rejectQueued() {

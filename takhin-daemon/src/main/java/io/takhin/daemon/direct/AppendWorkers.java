@@ -8,6 +8,7 @@ import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.file.FreeSpaceGuard;
@@ -72,6 +73,11 @@ final class AppendWorkers {
     /** The producers that a partition remembers. Thread-safe. */
     Producers producers(DirectPartition partition) {
         return workerOf(partition).state().image().producers(partition.id());
+    }
+
+    /** The offsets that a partition's log should have. Thread-safe. */
+    OffsetRange offsets(DirectPartition partition) {
+        return OffsetRange.of(workerOf(partition).state().image().partition(partition.id()));
     }
 
     void start() {

@@ -104,27 +104,10 @@ public final class DirectBackend implements Backend {
         for (var topic : ports.store().image().topics()) {
             backend.partitions.serve(topic);
         }
-        backend.publishRecovered();
         backend.recoverProducers();
         backend.space.check();
         backend.threads.start();
         return backend;
-    }
-
-    /**
-     * On a standalone node, all records in the log are committed. With flush:always, only durable records may be
-     * visible.
-     */
-    private void publishRecovered() throws IOException {
-        for (var partition : partitions.all()) {
-            var log = partition.log();
-            if (log.highWatermark() < log.endOffset()) {
-                if (settings.flush() instanceof FlushPolicy.Always) {
-                    log.flush();
-                }
-                log.advanceHighWatermark(log.endOffset());
-            }
-        }
     }
 
     private void recoverProducers() {
@@ -175,7 +158,9 @@ public final class DirectBackend implements Backend {
                 (level, timeout) -> change(
                         MetadataChange.of(
                                 new MetadataCommand.RaiseFeatureLevel(level, null), (_, after) -> after.featureLevel()),
-                        new ChangeOptions(false, timeout)));
+                        new ChangeOptions(false, timeout)),
+                new DirectSalvage(ports, partitions, threads.workers)::run,
+                timeout -> new LogVerification(cluster().nodeId(), metadata(), ports.logs()).run(timeout));
     }
 
     @Override

@@ -4,15 +4,16 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,11 +23,14 @@ import org.slf4j.LoggerFactory;
  * A served partition: its log and the listeners for appends. Only its {@link AppendWorker} changes the log.
  *
  * <pre>
- * serving → suspended            the disk was full: appends are rejected, and reads may fail
+ * serving → suspended            the disk was full: appends are rejected
  * suspended → serving            the disk has space again, and the log is recovered
  * serving, suspended → failed    another I/O error: appends are rejected until the next start
  * any → deleted                  the topic was deleted
  * </pre>
+ *
+ * <p>Damage is none of these states: the store reports it, and the log serves what is intact. Appends are rejected
+ * during a salvage.
  */
 final class DirectPartition {
 
@@ -40,7 +44,7 @@ final class DirectPartition {
     private final AtomicBoolean readFailed = new AtomicBoolean();
     private final AtomicReference<@Nullable Rejection> refusal = new AtomicReference<>();
     private final AtomicReference<@Nullable Rejection> suspension = new AtomicReference<>();
-    private final AtomicInteger resumptions = new AtomicInteger();
+    private final AtomicBoolean salvaging = new AtomicBoolean();
     private volatile boolean deleted;
 
     /** This partition is an element of {@code allSuspended}, a concurrent set, for as long as it is suspended. */
@@ -70,6 +74,10 @@ final class DirectPartition {
     /** Why appends are rejected; empty if they are accepted. */
     Optional<Rejection> refusal() {
         var permanent = refusal.get();
+        if (permanent == null && salvaging.get()) {
+            return Optional.of(new Rejection(
+                    Rejection.Reason.STORAGE_FAILED, "partition " + id() + " is being recovered; try again"));
+        }
         return Optional.ofNullable(permanent != null ? permanent : suspension.get());
     }
 
@@ -93,7 +101,7 @@ final class DirectPartition {
 
     /** Whether the log has to be recovered once the disk has space. */
     boolean suspended() {
-        return suspension.get() != null && !hasEnded();
+        return suspension.get() != null && !hasEnded() && !salvaging.get();
     }
 
     /** Whether the partition has failed or was deleted. */
@@ -103,23 +111,24 @@ final class DirectPartition {
 
     /** Accepts appends again, after the log has been recovered. */
     void resume() {
-        resumptions.incrementAndGet();
         allSuspended.remove(this);
         suspension.set(null);
         LOG.atInfo().addKeyValue("partition", id()).log("The partition continues after a full disk");
     }
 
-    /** The argument for {@link #wasSuspendedSince}. */
-    int resumptions() {
-        return resumptions.get();
+    /** Rejects changes until {@link #endSalvage}; false if another salvage is in progress. */
+    boolean beginSalvage() {
+        return salvaging.compareAndSet(false, true);
     }
 
-    /**
-     * Whether the partition has been suspended at any time since {@link #resumptions} was called. Recovery closes the
-     * files that other threads are using, so their errors during that time are not faults of the disk.
-     */
-    boolean wasSuspendedSince(int resumptionsBefore) {
-        return suspended() || resumptions.get() != resumptionsBefore;
+    void endSalvage() {
+        salvaging.set(false);
+        signal();
+    }
+
+    /** Whether an error leaves the log usable: it is damage, or a recovery has closed the log during the operation. */
+    static boolean survives(IOException e) {
+        return e instanceof DamagedLogException || e instanceof ClosedChannelException;
     }
 
     /** Marks the partition as failed after a write error; true for the first one. */

@@ -30,12 +30,11 @@ import org.slf4j.LoggerFactory;
  * order of steps is safe against a crash between any two:
  *
  * <pre>
- * 1  create the logs of new partitions   crash: no command refers to them, the next start moves them to the trash
- * 2  log the commands with one fsync     crash: the next start replays them and creates missing logs
- * 3  apply them to the store, publish the image
- * 4  apply configs, stop serving deleted partitions, delete their logs
+ * 1  log the commands with one fsync     crash: the next start replays them
+ * 2  add the logs of new partitions, which have no files yet; apply the commands to the store, publish the image
+ * 3  apply configs, stop serving deleted partitions, delete their logs
  *                                        crash: no topic owns the logs, the next start moves them to the trash
- * 5  answer
+ * 4  answer
  * </pre>
  *
  * <p>Only one thread may call, except for {@link #onMetadata}.
@@ -73,22 +72,12 @@ final class GroupCommit {
         return () -> listeners.remove(subscription);
     }
 
-    /** Step 1 for one change. Returns an error if its logs can't be created. */
-    Optional<Rejection> prepare(List<MetadataEvent> events, MetadataImage after) {
-        if (failure.isPresent()) {
-            return failure;
-        }
-        for (var event : events) {
-            var problem = topicWithNewPartitions(event, after)
-                    .flatMap(topic -> createLogs(topic, event instanceof TopicCreated));
-            if (problem.isPresent()) {
-                return problem;
-            }
-        }
-        return Optional.empty();
+    /** Why changes are rejected; empty if they are accepted. */
+    Optional<Rejection> failure() {
+        return failure;
     }
 
-    /** Steps 2 to 5. */
+    /** Takes all steps. */
     void commit(List<DecidedChange<?>> group) {
         var changes =
                 group.stream().filter(decided -> decided.logged().isPresent()).toList();
@@ -154,7 +143,10 @@ final class GroupCommit {
             // Before the image is published, because clients may write to every partition in it.
             change.events().stream()
                     .flatMap(event -> topicWithNewPartitions(event, change.after()).stream())
-                    .forEach(partitions::serve);
+                    .forEach(topic -> {
+                        ports.logs().create(topic);
+                        partitions.serve(topic);
+                    });
             ports.store().apply(index, change.events());
             change.events().forEach(event -> applyToLogs(event, before, deleted));
             listeners.values().forEach(listener -> listener.accept(ports.store().image()));
@@ -190,24 +182,6 @@ final class GroupCommit {
             var topic = before.topic(id).orElseThrow();
             partitions.remove(topic);
             deleted.add(topic);
-        }
-    }
-
-    private Optional<Rejection> createLogs(TopicState topic, boolean isNew) {
-        try {
-            ports.logs().create(topic);
-            return Optional.empty();
-        } catch (IOException e) {
-            if (isNew) {
-                // Its logs would keep files open until the next start.
-                deleteLogs(topic);
-            }
-            ports.faults().storageFailed("logs of topic " + topic.name(), e);
-            return Optional.of(new Rejection(
-                    OfflineCause.of(e) == OfflineCause.DISK_FULL
-                            ? Rejection.Reason.STORAGE_FULL
-                            : Rejection.Reason.STORAGE_FAILED,
-                    "logs of topic " + topic.name() + " can't be created: " + e.getMessage()));
         }
     }
 

@@ -58,13 +58,17 @@ final class IntervalFlusher {
         dirty.drainTo(batch);
         for (var partition : batch) {
             partition.markClean();
-            int resumptions = partition.resumptions();
             try {
                 if (partition.refusal().isEmpty()) {
                     partition.log().flush();
                 }
             } catch (IOException e) {
-                if (!partition.wasSuspendedSince(resumptions) && !partition.suspendIfFull(e)) {
+                if (DirectPartition.survives(e)) {
+                    // The other segments still need their sync.
+                    if (partition.markDirty()) {
+                        add(partition);
+                    }
+                } else if (!partition.suspendIfFull(e)) {
                     failed(partition, e);
                 }
             }

@@ -6,6 +6,7 @@ import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
@@ -86,28 +87,12 @@ final class LogReaders {
     }
 
     private <T> void run(DirectPartition partition, ReadOperation<T> operation, CompletableFuture<Outcome<T>> answer) {
-        int resumptions = partition.resumptions();
         try {
-            var outcome = operation.read();
-            // A log that was closed for its recovery answers like a deleted one.
-            boolean closed = outcome instanceof Outcome.Rejected<T>(var rejection)
-                    && rejection.reason() == Reason.UNKNOWN_PARTITION
-                    && partition.wasSuspendedSince(resumptions);
-            answer.complete(closed ? suspended(partition) : outcome);
+            answer.complete(operation.read());
         } catch (IOException e) {
-            answer.complete(
-                    partition.wasSuspendedSince(resumptions) || partition.suspendIfFull(e)
-                            ? suspended(partition)
-                            : failed(partition, e));
+            answer.complete(failed(partition, e));
         } catch (RuntimeException e) {
-            if (partition.deleted()) {
-                // The topic was deleted during the read, which closed its files.
-                answer.complete(gone(partition));
-            } else if (partition.wasSuspendedSince(resumptions)) {
-                answer.complete(suspended(partition));
-            } else {
-                answer.completeExceptionally(e);
-            }
+            answer.completeExceptionally(e);
         }
     }
 
@@ -115,17 +100,11 @@ final class LogReaders {
         if (partition.deleted()) {
             return gone(partition);
         }
-        if (partition.failRead()) {
+        if (OfflineCause.of(e) == OfflineCause.IO_ERROR && partition.failRead()) {
             faults.storageFailed("read of partition " + partition.id(), e);
         }
         return Outcome.reject(
                 Reason.STORAGE_FAILED, "partition " + partition.id() + " can't be read: " + e.getMessage());
-    }
-
-    private static <T> Outcome<T> suspended(DirectPartition partition) {
-        return Outcome.reject(
-                Reason.STORAGE_FAILED,
-                "partition " + partition.id() + " can't be read until space has been freed on the disk");
     }
 
     private static <T> Outcome<T> gone(DirectPartition partition) {

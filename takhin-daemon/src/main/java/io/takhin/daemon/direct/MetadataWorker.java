@@ -145,7 +145,7 @@ final class MetadataWorker {
                 if (pending.dryRun || events.isEmpty()) {
                     yield new DecidedChange<>(pending, Optional.empty(), List.of(), image, answer);
                 }
-                var problem = commit.prepare(events, after);
+                var problem = commit.failure();
                 yield problem.isPresent()
                         ? rejected(image, pending, problem.get())
                         : new DecidedChange<>(pending, Optional.of(command), events, after, answer);

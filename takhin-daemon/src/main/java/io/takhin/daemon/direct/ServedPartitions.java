@@ -41,10 +41,6 @@ final class ServedPartitions {
         return Optional.ofNullable(partitions.get(id));
     }
 
-    Iterable<DirectPartition> all() {
-        return partitions.values();
-    }
-
     /** The partitions that wait for space on the disk. The cost does not depend on the number of others. */
     List<DirectPartition> suspended() {
         // A partition that has failed or was deleted is never suspended again.

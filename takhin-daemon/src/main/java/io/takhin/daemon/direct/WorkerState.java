@@ -12,6 +12,7 @@ import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.log.AppendRequest;
+import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -82,7 +83,18 @@ final class WorkerState {
         var applied = DataMachine.append(
                 with(partition), LEADER_EPOCH, new AppendEntry(ports.clock().millis(), List.of(item)));
         for (var effect : applied.effects()) {
-            partition.log().appendHidden(((LogEffect.Append) effect).stamped());
+            var append = (LogEffect.Append) effect;
+            try {
+                partition.log().appendHidden(append.stamped());
+            } catch (DamagedLogException e) {
+                // The partition continues, so the log and the image must end at the same offset.
+                if (partition.log().endOffset() == append.after().endOffset()) {
+                    image = applied.image();
+                } else if (partition.log().endOffset() > append.before().endOffset()) {
+                    partition.log().revertTo(append.before().endOffset());
+                }
+                throw e;
+            }
         }
         image = applied.image();
         return ((DataMachine.Reply.Appends) applied.reply())
@@ -108,6 +120,7 @@ final class WorkerState {
         if (!dryRun) {
             // After a power failure the log must not end before its start offset.
             partition.log().flush();
+            partition.log().advanceHighWatermark(partition.log().endOffset());
             trimLog(partition, reply.value());
             image = applied.image();
             ports.logs().syncStartOffsets();
@@ -121,9 +134,9 @@ final class WorkerState {
     void recover(DirectPartition partition) throws IOException {
         var state = with(partition).partition(partition.id());
         ports.logs().recover(partition.id());
-        partition.log().flush();
         // The image lacks the batches of the failed write, so their retries would be appended a second time.
         partition.log().revertTo(state.endOffset());
+        partition.log().flush();
         trimLog(partition, state.startOffset());
     }
 

@@ -23,7 +23,7 @@ public interface FreeSpace {
         }
     }
 
-    /** The free space of a node with this data directory; of the fuller disk if its Raft log has another one. */
+    /** The free space of a node with this data directory; of the fullest disk if it has several. */
     static FreeSpace of(Path data) {
         return () -> {
             var directory = NodeVolumes.fullest(data);

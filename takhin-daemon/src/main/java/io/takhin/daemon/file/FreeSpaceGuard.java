@@ -45,6 +45,15 @@ public final class FreeSpaceGuard {
         return refusal.isPresent() ? 0 : spareBytes;
     }
 
+    /** Whether the reserve remains after this many further bytes. Reads the free space; true if that fails. */
+    public boolean hasRoomFor(long bytes) {
+        try {
+            return disk.usableBytes() - bytes >= reserveBytes;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
     /** Reads the free space. */
     public void check() {
         long freeBytes;

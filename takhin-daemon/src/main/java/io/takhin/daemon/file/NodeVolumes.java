@@ -3,8 +3,12 @@ package io.takhin.daemon.file;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
-/** The file systems of a node: that of its data directory, and that of its Raft log, which may be another one. */
+/**
+ * The file systems of a node: that of its data directory, and those of its Raft log and its partition logs, which may
+ * be others.
+ */
 public final class NodeVolumes {
 
     private NodeVolumes() {}
@@ -14,12 +18,19 @@ public final class NodeVolumes {
         return data.resolve("raft");
     }
 
+    /** The directory of the partition logs, which may be a mount point or a symbolic link. */
+    public static Path logs(Path data) {
+        return data.resolve("logs");
+    }
+
     /** The directory on the file system with the least free space. */
     public static File fullest(Path data) {
-        var own = data.toFile();
-        var raft = raft(data);
-        return Files.isSymbolicLink(raft) && raft.toFile().getUsableSpace() < own.getUsableSpace()
-                ? raft.toFile()
-                : own;
+        var fullest = data.toFile();
+        for (var other : List.of(raft(data), logs(data))) {
+            if (Files.isDirectory(other) && other.toFile().getUsableSpace() < fullest.getUsableSpace()) {
+                fullest = other.toFile();
+            }
+        }
+        return fullest;
     }
 }

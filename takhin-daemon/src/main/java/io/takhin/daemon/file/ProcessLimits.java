@@ -20,7 +20,7 @@ import java.nio.file.Path;
  */
 public record ProcessLimits(long files, long filesMax, long mappings, long mappingsMax) {
 
-    /** A quarter of the descriptors is reserved for connections, an eighth of the mappings for the JVM. */
+    /** A quarter of the descriptors is reserved for connections. */
     private static final double FILES_SHARE = 0.75;
 
     /** Without it, clients could take the descriptors that the Raft log and the partitions need. */
@@ -30,18 +30,13 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
             value = "further connections are closed")
     private static final double CONNECTIONS_SHARE = 0.25;
 
-    private static final double MAPPINGS_SHARE = 0.875;
-
     /** For jars, Raft logs, checkpoints and the logs that are being opened. */
     private static final int FILES_RESERVED = 200;
 
-    /** An open log has its active segment, and may have another one or a transaction index. */
+    /** An open log has its active segment, and further files only during a read or a commit. */
     private static final int FILES_EACH = 2;
 
     private static final int TEXT_BYTES_MAX = 32;
-
-    /** An active partition maps two indexes. */
-    private static final int MAPPINGS_EACH = 2;
 
     @Limit(
             of = "Heap of each partition of a node, in up to half of the pool `partitions`",
@@ -49,8 +44,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
     private static final int PARTITION_HEAP_BYTES = 1 << 10;
 
     @Limit(
-            of = "Heap of each open log, in the rest of the pool `partitions`; it also needs two file descriptors and"
-                    + " two memory mappings",
+            of = "Heap of each open log, in the rest of the pool `partitions`; it also needs two file descriptors",
             value = "the logs that were used least recently are closed")
     private static final int OPEN_LOG_HEAP_BYTES = 12 << 10;
 
@@ -59,7 +53,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
 
     private static final int MIB_SHIFT = 20;
 
-    /** Reads the values. Counting tens of thousands of mappings takes some ms. */
+    /** Reads the values. Counting tens of thousands of descriptors takes some ms. */
     public static ProcessLimits read() {
         long files = 0;
         long filesMax = 0;
@@ -68,12 +62,6 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
             filesMax = unix.getMaxFileDescriptorCount();
         }
         return new ProcessLimits(files, filesMax, countMappings(), readMappingsMax());
-    }
-
-    /** Whether this process has used half of its file descriptors. Takes some ms when there are ten thousands. */
-    public static boolean filesAreScarce() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                && openFiles(unix) > unix.getMaxFileDescriptorCount() / 2;
     }
 
     /** The number of connections of clients that this process can serve besides its partitions. */
@@ -113,13 +101,13 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
     /** The number of logs that may be open at a time, by these limits and the heap that the partitions leave. */
     public int openLogsMax(long heapBytesMax, int partitions) {
         double byFiles = filesMax == 0 ? Integer.MAX_VALUE : (filesMax * FILES_SHARE - FILES_RESERVED) / FILES_EACH;
-        double byMappings = mappingsMax == 0 ? Integer.MAX_VALUE : mappingsMax * MAPPINGS_SHARE / MAPPINGS_EACH;
+
         double byHeap = (MemoryShare.PARTITIONS.of(heapBytesMax) - (double) partitions * PARTITION_HEAP_BYTES)
                 / OPEN_LOG_HEAP_BYTES;
-        return (int) Math.max(1, Math.min(byFiles, Math.max(OPEN_LOGS_MIN, Math.min(byHeap, byMappings))));
+        return (int) Math.max(1, Math.min(byFiles, Math.max(OPEN_LOGS_MIN, byHeap)));
     }
 
-    /** The number of partitions that a heap allows. Resting ones need no descriptors or mappings. */
+    /** The number of partitions that a heap allows. Resting ones need no descriptors. */
     public static PartitionCapacity partitions(long heapBytesMax) {
         return new PartitionCapacity(
                 (int) Math.min(Integer.MAX_VALUE, MemoryShare.PARTITIONS.of(heapBytesMax) / 2 / PARTITION_HEAP_BYTES),

@@ -2,6 +2,7 @@ package io.takhin.daemon.port;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.member.ClusterVerify;
@@ -63,6 +64,9 @@ public interface ClusterAdmin {
 
     /** Recovers a data group that has permanently lost its majority, from the replica of one surviving node. */
     ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout);
+
+    /** Salvages a partition that has no intact replica. A standalone node blocks for as long as its disk needs. */
+    ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.Request request, Duration timeout);
 
     /** Makes nodes write snapshots of what they have applied; failures are part of the reply. */
     SnapshotCreate.Reply snapshot(SnapshotCreate.Request request, Duration timeout);

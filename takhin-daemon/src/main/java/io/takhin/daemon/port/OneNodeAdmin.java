@@ -2,6 +2,7 @@ package io.takhin.daemon.port;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.NodeRelease;
 import io.takhin.common.admin.cluster.SnapshotCreate;
@@ -25,11 +26,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Administration of a standalone node: its cluster can be described, but has no members to change. */
-public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLevel, Raise raise)
+public record OneNodeAdmin(
+        Supplier<ClusterView> cluster,
+        IntSupplier featureLevel,
+        Raise raise,
+        Function<ClusterRecoverPartition.Request, ClusterRecoverPartition.Reply> salvages,
+        Function<Duration, ClusterVerify.Reply> verification)
         implements ClusterAdmin {
 
     /** Raises the feature level. */
@@ -103,7 +110,7 @@ public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLev
 
     @Override
     public ClusterVerify.Reply verify(Duration timeout) {
-        throw refused();
+        return verification.apply(timeout);
     }
 
     @Override
@@ -126,6 +133,11 @@ public record OneNodeAdmin(Supplier<ClusterView> cluster, IntSupplier featureLev
     @Override
     public ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout) {
         throw refused();
+    }
+
+    @Override
+    public ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.Request request, Duration timeout) {
+        return salvages.apply(request);
     }
 
     private void raise(Duration timeout) {

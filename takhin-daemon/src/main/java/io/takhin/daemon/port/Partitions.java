@@ -2,6 +2,7 @@ package io.takhin.daemon.port;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.ProducerState;
@@ -53,6 +54,22 @@ public interface Partitions extends ClusterState {
      */
     default Optional<PartitionState> replicatedState(PartitionId partition) {
         return Optional.empty();
+    }
+
+    /**
+     * Rejects a status whose log starts later than the replicated state, so that a reader does not take missing records
+     * for deleted ones. Does not block.
+     */
+    default Outcome<PartitionStatus> checkStart(PartitionId partition, PartitionStatus status) {
+        // A trim reaches the replicated state before the log, and the status was read before this.
+        long start = replicatedState(partition).map(PartitionState::startOffset).orElse(status.startOffset());
+        return status.startOffset() <= start
+                ? Outcome.done(status)
+                : Outcome.reject(
+                        Rejection.Reason.NOT_READY,
+                        "the replica of " + metadata().nameOf(partition) + " on node "
+                                + cluster().nodeId() + " starts at offset " + status.startOffset() + " instead of "
+                                + start);
     }
 
     /**

@@ -30,6 +30,12 @@ final class ParallelTasks {
         var queue = new ConcurrentLinkedQueue<>(items);
         var failures = new ConcurrentLinkedQueue<IOException>();
         int count = Math.min(threads, items.size());
+        if (count <= 1) {
+            for (var item : items) {
+                task.run(item);
+            }
+            return;
+        }
         var ended = new CountDownLatch(count);
         for (int n = 0; n < count; n++) {
             Thread.ofPlatform().name("takhin-log-" + role + "-" + n).start(() -> {

@@ -1,4 +1,4 @@
-/** Partition logs on Kafka's {@code UnifiedLog}: segments, indexes, recovery, retention and compaction. */
+/** The partition logs of a node: which exist, which are open, and their background tasks. */
 @NullMarked
 package io.takhin.daemon.storage;
 

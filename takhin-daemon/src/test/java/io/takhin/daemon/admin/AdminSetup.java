@@ -24,7 +24,7 @@ import io.takhin.daemon.security.AuditLog;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.security.ScramPasswords;
-import io.takhin.daemon.storage.verify.DecompressedSize;
+import io.takhin.daemon.storage.validate.DecompressedSize;
 import io.takhin.junit.process.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

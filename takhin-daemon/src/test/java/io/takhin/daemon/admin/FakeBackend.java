@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin;
 
+import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -15,6 +16,7 @@ import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityMachine;
 import io.takhin.daemon.core.security.SecurityState;
@@ -40,6 +42,7 @@ import io.takhin.daemon.port.log.ReadResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +94,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether reads go to an empty replica, although the status is that of the leader. */
     public volatile boolean readsLag;
+
+    /** The replicated state of each partition; null as on a standalone node. */
+    public volatile @Nullable PartitionState replicated;
 
     /** Why reads and empty entries are refused; null if they succeed. */
     public volatile @Nullable String storageFailure;
@@ -389,6 +395,17 @@ public final class FakeBackend implements Backend {
     @Override
     public ClusterAdmin admin() {
         return new OneNodeAdmin(
-                this::cluster, () -> 1, (level, _) -> CompletableFuture.completedFuture(Outcome.done(level)));
+                this::cluster,
+                () -> 1,
+                (level, _) -> CompletableFuture.completedFuture(Outcome.done(level)),
+                _ -> {
+                    throw new UnsupportedOperationException();
+                },
+                _ -> new ClusterVerify.Reply(true, List.of()));
+    }
+
+    @Override
+    public Optional<PartitionState> replicatedState(PartitionId partition) {
+        return Optional.ofNullable(replicated);
     }
 }

@@ -29,7 +29,7 @@ import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.log.AppendRequest;
 import io.takhin.daemon.storage.TestStore;
-import io.takhin.daemon.storage.verify.DecompressedSize;
+import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

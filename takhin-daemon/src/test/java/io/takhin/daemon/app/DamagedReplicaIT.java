@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -157,12 +158,19 @@ class DamagedReplicaIT {
                 .filter(file -> file.getFileName().equals(segment.getFileName()))
                 .findFirst()
                 .orElseThrow();
+        int index = segments(other).indexOf(good);
         cluster.await("node " + node + " repairs its copy", () -> {
             try {
-                return Files.mismatch(segment, good) < 0
+                // The repaired segment has a new name.
+                var now = segments(node);
+                return now.size() > index
+                        && Files.mismatch(now.get(index), good) < 0
                         && cluster.health(node).reasons().stream()
                                 .anyMatch(reason -> reason.code().equals("replica-repaired")
                                         && reason.message().contains(TOPIC + "-0"));
+            } catch (NoSuchFileException | UncheckedIOException e) {
+                // The repair has just replaced a file.
+                return false;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -25,7 +25,7 @@ class DirectoryFormatTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
     private static final String NO_VERSION = "has data but no version in format.json: if an earlier build of takhin"
-        + " wrote it, use that build or another directory; only if this build did, write {\"version\":1} to that file";
+        + " wrote it, use that build or another directory; only if this build did, write {\"version\":2} to that file";
 
     @TempDir
     private Path directory;
@@ -69,7 +69,7 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(
-                "was written by a newer build of takhin (format 99, expected 1): use that build, or another directory");
+                "was written by a newer build of takhin (format 99, expected 2): use that build, or another directory");
     }
 
     @Test
@@ -84,6 +84,18 @@ class DirectoryFormatTest {
 
         // Then
         assertDoesNotThrow(() -> DirectoryFormat.require(data()));
+    }
+
+    @Test
+    void refusesDataInAnEarlierFormat() throws IOException {
+        // Given
+        write("data/format.json", "{\"version\":1}");
+        write("data/node.json", "old");
+
+        // Then
+        assertRefusedAndUntouched(
+                "was written by an earlier build of takhin (format 1, expected 2): use that build, or another"
+                        + " directory");
     }
 
     private void assertRefusedAndUntouched(String reason) throws IOException {

@@ -49,6 +49,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -249,14 +250,23 @@ class DirectoryRestoreTest {
 
     @Test
     void restoresRecordsThatACompactedLogHasLostInAPowerFailure() throws IOException {
-        // Given an interrupted run whose log lacks offset 5
+        // Given an interrupted run whose segment has lost its end
         var batches = new ArrayList<ByteBuffer>();
         for (int offset = 0; offset <= 10; offset += 5) {
             var batch = Records.batch("at " + offset);
             batches.add(batch.putLong(batch.position(), offset));
         }
-        restore(whole(7, 11, batches.get(0).duplicate(), batches.get(2).duplicate())
+        restore(whole(7, 11, batches.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new))
                 .get());
+        try (var files = Files.walk(directory.resolve("logs"))) {
+            var segment = files.filter(file -> file.toString().endsWith(".log"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.write(
+                    segment,
+                    Arrays.copyOf(
+                            Files.readAllBytes(segment), batches.getFirst().remaining()));
+        }
         Files.delete(directory.resolve("node.json"));
         Files.write(
                 directory.resolve("restore.json"),

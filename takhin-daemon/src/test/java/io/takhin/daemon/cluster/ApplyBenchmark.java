@@ -12,7 +12,7 @@ import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public class ApplyBenchmark extends PathBenchmark {
     public int records;
 
     private Path directory;
-    private KafkaReplicaStore store;
+    private DiskLogStore store;
     private DataGroup group;
     private AppendEntry entry;
     private long index;
@@ -55,9 +55,9 @@ public class ApplyBenchmark extends PathBenchmark {
     @Setup(Level.Iteration)
     public void open() throws IOException {
         directory = Files.createTempDirectory("takhin-apply");
-        store = new KafkaReplicaStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
+        store = new DiskLogStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
         var replicas = new Replicas(store);
-        replicas.open(List.of(), (_, _) -> {});
+        replicas.open(List.of(), Map.of(), (_, _) -> {});
         group = new DataGroup(0, replicas, new Signals(), new RecordedFaults());
         index = 0;
         apply(DataGroup.toBytes(new DataCommand.PlaceTopic(TOPIC, 7)));

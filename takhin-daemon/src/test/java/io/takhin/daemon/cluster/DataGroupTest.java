@@ -22,7 +22,7 @@ import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.raft.apply.RaftGroupMachine;
@@ -47,7 +47,7 @@ class DataGroupTest {
     @TempDir
     Path directory;
 
-    private final List<KafkaReplicaStore> stores = new ArrayList<>();
+    private final List<DiskLogStore> stores = new ArrayList<>();
 
     @AfterEach
     void closeStores() throws IOException {
@@ -58,10 +58,10 @@ class DataGroupTest {
 
     private DataGroup replica(String name) throws IOException {
         var rules = new KafkaTopicConfigRules(Map.of());
-        var store = new KafkaReplicaStore(StorageOptions.in(directory.resolve(name)), rules);
+        var store = new DiskLogStore(StorageOptions.in(directory.resolve(name)), rules);
         stores.add(store);
         var replicas = new Replicas(store);
-        replicas.open(List.of(), (_, _) -> {});
+        replicas.open(List.of(), Map.of(), (_, _) -> {});
         return new DataGroup(0, replicas, new Signals(), new RecordedFaults());
     }
 

@@ -135,7 +135,7 @@ class HostileEntriesIT {
                 "broken",
                 1,
                 3,
-                Map.of("segment.index.bytes", "4"),
+                Map.of("segment.bytes", "4"),
                 5,
                 new ReplicaAssignment(List.of(List.of(1, 2, 3))));
         var item = new AppendEntry.Item(compacted, AppendOrigin.CLIENT, hugeWhenDecompressed());
@@ -143,7 +143,7 @@ class HostileEntriesIT {
                 node -> node.localRaftGroups().metadata();
         var attacks = new LinkedHashMap<String, Attack>();
         attacks.put(
-                "a config that Kafka accepts but can't open",
+                "a config that no log can use",
                 new Attack(metadata, MetadataGroup.toBytes(broken), Reason.INVALID_CONFIG));
         attacks.put(
                 "an unknown member",

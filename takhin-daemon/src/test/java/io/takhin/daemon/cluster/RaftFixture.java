@@ -10,7 +10,7 @@ import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.RetentionLimit;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.junit.process.FreePorts;
@@ -147,8 +147,8 @@ final class RaftFixture {
         var rules = new KafkaTopicConfigRules(Map.of());
         var ports = new RaftPorts(
                 new HeapMetadataStore(),
-                logs.apply(new KafkaReplicaStore(
-                        StorageOptions.in(options.directory().resolve("logs")), rules)),
+                logs.apply(
+                        new DiskLogStore(StorageOptions.in(options.directory().resolve("logs")), rules)),
                 rules,
                 faults,
                 clock,

@@ -338,22 +338,6 @@ class DirectBackendFaultTest {
         listener.close();
     }
 
-    @Test
-    void createsNoTopicWithoutItsLogs() throws Exception {
-        // Given
-        var served = start(FlushPolicy.Interval.DEFAULT);
-        logs.onCreate = Optional.of(broken);
-
-        // When
-        var refusal = refused(served.createTopic(new NewTopic("orders", 1, 1, Map.of()), ChangeOptions.DEFAULT));
-        logs.onCreate = Optional.empty();
-
-        // Then
-        assertEquals(Reason.STORAGE_FAILED, refusal);
-        assertEquals(Reason.UNKNOWN_TOPIC, refused(served.topic("orders", ChangeOptions.DEFAULT.timeout())));
-        assertEquals(0, done(served.append(orders(served), durable(batch("x")))).baseOffset());
-    }
-
     @ParameterizedTest
     @CsvSource({"No space left on device, 0", "Input/output error, 1"})
     void reportsAFailedDeletionOfLogsUnlessTheDiskIsOnlyFull(String cause, int reported) throws Exception {
@@ -600,7 +584,7 @@ class DirectBackendFaultTest {
     @Test
     void rejectsMorePartitionsThanTheProcessCanOpen() throws Exception {
         // Given
-        capacity = new PartitionCapacity(10, "raise vm.max_map_count");
+        capacity = new PartitionCapacity(10, "raise its heap size");
         var served = start(DirectFixture.settings());
         done(served.createTopic(new NewTopic("first", 6, 1, Map.of()), ChangeOptions.DEFAULT));
 
@@ -612,7 +596,7 @@ class DirectBackendFaultTest {
         var rejection = ((Outcome.Rejected<?>) refused).rejection();
         assertEquals(Reason.POLICY_VIOLATION, rejection.reason());
         assertEquals(
-                "the cluster would have 11 partitions, but node 1 can host only 10: raise vm.max_map_count",
+                "the cluster would have 11 partitions, but node 1 can host only 10: raise its heap size",
                 rejection.message());
         done(served.createTopic(new NewTopic("third", 4, 1, Map.of()), ChangeOptions.DEFAULT));
         done(served.createTopic(new NewTopic("__consumer_offsets", 50, 1, Map.of()), ChangeOptions.DEFAULT));

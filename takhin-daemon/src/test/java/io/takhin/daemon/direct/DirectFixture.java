@@ -9,7 +9,7 @@ import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.port.metadata.MetadataStore;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.io.IOException;
@@ -70,7 +70,10 @@ final class DirectFixture {
     }
 
     static ReplicaStore realLogs(Path data) {
-        return new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), rules());
+        return new DiskLogStore(
+                StorageOptions.in(data.resolve("logs"))
+                        .standalone(data.resolve("meta").resolve("offsets")),
+                rules());
     }
 
     static KafkaTopicConfigRules rules() {

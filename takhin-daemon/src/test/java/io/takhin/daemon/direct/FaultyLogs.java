@@ -23,7 +23,6 @@ final class FaultyLogs {
 
     volatile Optional<IOException> onFlush = Optional.empty();
     volatile Optional<IOException> onRead = Optional.empty();
-    volatile Optional<IOException> onCreate = Optional.empty();
     volatile Optional<IOException> onDelete = Optional.empty();
     volatile Optional<IOException> onRecover = Optional.empty();
 
@@ -66,7 +65,7 @@ final class FaultyLogs {
         return (ReplicaStore) Proxy.newProxyInstance(
                 ReplicaStore.class.getClassLoader(), new Class<?>[] {ReplicaStore.class}, (_, method, arguments) -> {
                     if (method.getName().equals("create")) {
-                        pass(createGate, onCreate);
+                        pass(createGate, Optional.empty());
                     }
                     if (method.getName().equals("delete") && onDelete.isPresent()) {
                         throw onDelete.get();

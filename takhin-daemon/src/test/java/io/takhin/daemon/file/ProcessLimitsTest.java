@@ -25,8 +25,8 @@ class ProcessLimitsTest {
     }
 
     @Test
-    void limitsOpenLogsByMappingsFilesAndHeap() {
-        assertEquals(28_669, new ProcessLimits(100, 524_288, 500, 65_530).openLogsMax(LARGE_HEAP, 0));
+    void limitsOpenLogsByFilesAndHeap() {
+        assertEquals(139_810, new ProcessLimits(100, 524_288, 500, 65_530).openLogsMax(LARGE_HEAP, 0));
         assertEquals(50, new ProcessLimits(100, 400, 500, 65_530).openLogsMax(LARGE_HEAP, 0));
         assertEquals(1436, new ProcessLimits(100, 4096, 500, 65_530).openLogsMax(LARGE_HEAP, 0));
         assertEquals(2620, new ProcessLimits(100, 524_288, 500, 65_530).openLogsMax(300 << 20, 30_000));

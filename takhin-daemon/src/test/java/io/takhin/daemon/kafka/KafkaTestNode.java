@@ -38,7 +38,7 @@ import io.takhin.daemon.port.log.ClientAppends;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.security.AclAccess;
 import io.takhin.daemon.security.AuditLog;
-import io.takhin.daemon.storage.KafkaReplicaStore;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.junit.process.FreePorts;
@@ -181,7 +181,7 @@ public final class KafkaTestNode implements AutoCloseable {
                 NodeTls.NONE);
         var ports = new RaftPorts(
                 ChronicleMetadataStore.open(data.resolve("meta")),
-                new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), rules),
+                new DiskLogStore(StorageOptions.in(data.resolve("logs")), rules),
                 rules,
                 new Loud(),
                 Clock.systemUTC(),
@@ -207,7 +207,10 @@ public final class KafkaTestNode implements AutoCloseable {
     private static DirectPorts ports(Path data, KafkaTopicConfigRules rules) throws IOException {
         Files.createDirectories(data.resolve("meta"));
         return new DirectPorts(
-                new KafkaReplicaStore(StorageOptions.in(data.resolve("logs")), rules),
+                new DiskLogStore(
+                        StorageOptions.in(data.resolve("logs"))
+                                .standalone(data.resolve("meta").resolve("offsets")),
+                        rules),
                 rules,
                 ChronicleMetadataStore.open(data.resolve("meta")),
                 FileCommandLog.open(data.resolve("meta").resolve("commands")),

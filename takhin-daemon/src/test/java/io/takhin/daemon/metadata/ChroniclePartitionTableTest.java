@@ -6,16 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.LogSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChroniclePartitionTableTest {
 
@@ -31,24 +35,46 @@ class ChroniclePartitionTableTest {
 
     private static LogSummary summary(int n, int version) {
         return new LogSummary(
-                n,
-                n + 9L + version,
-                n + 8L,
+                new OffsetRange(n, n + 9L + version),
                 n + 7L,
                 1,
                 version,
                 1000L * n,
                 n % 2 == 0,
                 n % 3 == 0,
-                new LogSummary.Oldest(5, 6),
-                new LogSummary.Active(n + 2L, 3, 4),
-                version,
-                n + 11);
+                new LogSummary.Oldest(5, 6));
     }
 
     private List<Path> files() throws IOException {
         try (var files = Files.list(directory)) {
             return files.toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "emptied", "overwritten"})
+    void worksWhenItsFileIsDamagedWhileItIsOpen(String damage) throws IOException {
+        // Given
+        try (var table = ChroniclePartitionTable.open(directory)) {
+            table.put(id(1), summary(1, 1));
+            var file = files().getFirst();
+            var ones = new byte[(int) Files.size(file)];
+            Arrays.fill(ones, (byte) -1);
+
+            // When
+            switch (damage) {
+                case "deleted" -> Files.delete(file);
+                case "emptied" -> Files.write(file, new byte[0]);
+                default -> Files.write(file, ones, StandardOpenOption.WRITE);
+            }
+            table.put(id(2), summary(2, 1));
+
+            // Then
+            assertEquals(Optional.of(summary(1, 1)), table.get(id(1)));
+        }
+        try (var table = ChroniclePartitionTable.open(directory)) {
+            assertEquals(Optional.of(summary(1, 1)), table.get(id(1)));
+            assertEquals(Optional.of(summary(2, 1)), table.get(id(2)));
         }
     }
 
@@ -96,7 +122,7 @@ class ChroniclePartitionTableTest {
         for (long seed = first; seed < first + Integer.getInteger("takhin.seeds", 15); seed++) {
             // When
             Files.write(
-                    files().isEmpty() ? directory.resolve("partitions-2-2048.cm3") : files().getFirst(),
+                    files().isEmpty() ? directory.resolve("partitions") : files().getFirst(),
                     torn(before, after, new Random(seed)));
             try (var table = ChroniclePartitionTable.open(directory)) {
                 // Then
@@ -147,7 +173,7 @@ class ChroniclePartitionTableTest {
             if (percent < zeroed) {
                 Arrays.fill(bytes, at, end, (byte) 0);
             } else if (percent < 50) {
-                System.arraycopy(before, at, bytes, at, end - at);
+                System.arraycopy(Arrays.copyOf(before, after.length), at, bytes, at, end - at);
             }
         }
         return random.nextInt(10) == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length)) : bytes;

@@ -1,5 +1,6 @@
 package io.takhin.daemon.metrics;
 
+import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
@@ -266,6 +267,12 @@ final class ScriptedBackend implements Backend {
     @Override
     public ClusterAdmin admin() {
         return new OneNodeAdmin(
-                this::cluster, () -> 1, (level, _) -> CompletableFuture.completedFuture(Outcome.done(level)));
+                this::cluster,
+                () -> 1,
+                (level, _) -> CompletableFuture.completedFuture(Outcome.done(level)),
+                _ -> {
+                    throw new UnsupportedOperationException();
+                },
+                _ -> new ClusterVerify.Reply(true, List.of()));
     }
 }

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HostileRequestsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Map<String, String> BROKEN = Map.of("segment.index.bytes", "4");
+    private static final Map<String, String> BROKEN = Map.of("compression.zstd.level", "22");
     private static final String TOPIC = "orders";
     private static final String COMPACTED = "compacted";
 
@@ -79,7 +79,7 @@ class HostileRequestsIT {
             try (var reader = new FollowingReader(TOPIC, 1, cluster.bootstrap())) {
 
                 // When, then
-                refusesConfigsThatCannotBeOpened(cluster);
+                refusesConfigsThatExhaustMemory(cluster);
                 refusesRecordsThatFillTheHeap(cluster);
                 servesMorePartitionsThanANodeHasFilesFor(cluster);
 
@@ -95,7 +95,7 @@ class HostileRequestsIT {
         }
     }
 
-    private static void refusesConfigsThatCannotBeOpened(ServeCluster cluster) throws Exception {
+    private static void refusesConfigsThatExhaustMemory(ServeCluster cluster) throws Exception {
         try (var kafka = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             var broken = new NewTopic("broken", 1, (short) 3).configs(BROKEN);
             var failure = assertThrows(
@@ -108,7 +108,7 @@ class HostileRequestsIT {
                 TakhinException.class,
                 () -> call(cluster, AdminMethods.TOPIC_ALTER, new TopicAlter.Request(TOPIC, BROKEN, List.of(), false)));
         for (var refused : List.of(created, altered)) {
-            assertTrue(refused.error().message().contains("segment.index.bytes"), refused::getMessage);
+            assertTrue(refused.error().message().contains("compression.zstd.level"), refused::getMessage);
         }
     }
 

@@ -3,6 +3,7 @@ package io.takhin.daemon.storage;
 import static io.takhin.daemon.storage.TestStore.append;
 import static io.takhin.daemon.storage.TestStore.flip;
 import static io.takhin.daemon.storage.TestStore.keyed;
+import static io.takhin.daemon.storage.TestStore.utf8;
 import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,33 +13,29 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.Isolation;
-import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.storage.compact.Compactor;
-import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.log.KafkaPartitionLog;
-import io.takhin.daemon.storage.log.Truncation;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.AbstractCollection;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CompactionTest {
 
     private static final Map<String, String> COMPACTED = Map.of(
             "cleanup.policy", "compact",
             "min.cleanable.dirty.ratio", "0.01",
-            "internal.segment.bytes", "300",
-            "index.interval.bytes", "0");
+            "internal.segment.bytes", "300");
 
     @TempDir
     Path temporary;
@@ -86,7 +83,7 @@ class CompactionTest {
 
         // When
         store.restart();
-        var log = opened();
+        var log = store.log(topic);
         var read = valuesFrom(log, 0);
         for (int n = 0; n < 20; n++) {
             append(log, keyed(store.time.milliseconds(), "key" + n % 2, "later" + n));
@@ -132,7 +129,7 @@ class CompactionTest {
         store.reopen();
 
         // Then
-        assertEquals(kept, valuesFrom(opened(), 0));
+        assertEquals(kept, valuesFrom(store.log(topic), 0));
     }
 
     @Test
@@ -140,9 +137,9 @@ class CompactionTest {
         // Given
         store.stop();
         var segment = store.segments(topic).getFirst();
-        flip(segment.log(), 70);
+        flip(segment, 70);
         store.reopen();
-        var log = opened();
+        var log = store.log(topic);
         long size = log.sizeBytes();
 
         // When
@@ -155,89 +152,91 @@ class CompactionTest {
     }
 
     @Test
-    void keepsTheActiveSegmentOfALogThatWasTruncatedWhileOthersWerePlanned() throws Exception {
+    void keepsTheActiveSegmentOfALogThatWasTruncatedAfterACompaction() throws Exception {
         // Given
-        var log = OpenLog.of(store.log(topic));
-        var logs = new AbstractCollection<KafkaPartitionLog>() {
-            @Override
-            public Iterator<KafkaPartitionLog> iterator() {
-                // The second part is evaluated once the log is planned.
-                return Stream.of(Stream.of(log), truncated(log))
-                        .flatMap(part -> part)
-                        .iterator();
-            }
-
-            @Override
-            public int size() {
-                return 1;
-            }
-        };
+        var log = store.log(topic);
+        store.store().maintenance().compact();
+        log.revertTo(9);
+        append(log, keyed(1, "key0", "new0"));
+        append(log, keyed(1, "key0", "new1"));
 
         // When
-        new Compactor(logs, _ -> true, StorageOptions.in(temporary), store.time).run();
+        store.store().maintenance().compact();
 
         // Then
-        assertEquals(List.of("9=new0", "10=new1", "11=new2"), valuesFrom(log, 9));
+        assertEquals(List.of("9=new0", "10=new1"), valuesFrom(log, 9));
     }
 
     @Test
     @Timeout(20)
-    void givesWayToAnotherChangeOfTheLogBeforeItIsVerified() throws Exception {
+    void givesWayToATruncation() throws Exception {
         // Given
-        store.restart();
-        var log = OpenLog.of(store.log(topic));
-        var lock = log.changes().maintenance();
-        var truncation = Thread.ofVirtual().unstarted(() -> truncate(log, 39));
-        boolean verified;
+        var log = store.log(topic);
+        var lock = store.store()
+                .find(log.id())
+                .flatMap(LogSlot::ifOpen)
+                .orElseThrow()
+                .rewriting();
+        log.flush();
+        var truncation = new FutureTask<>(() -> {
+            log.revertTo(39);
+            return log.endOffset();
+        });
         lock.lock();
         try {
-            truncation.start();
-            while (!lock.hasQueuedThread(truncation)) {
+            var thread = Thread.ofPlatform().start(truncation);
+            while (thread.isAlive() && !lock.hasQueuedThread(thread)) {
                 Thread.onSpinWait();
             }
 
             // When
             store.store().maintenance().compact();
-            verified = log.verifier().complete();
         } finally {
             lock.unlock();
         }
-        truncation.join();
 
         // Then
-        assertFalse(verified);
+        assertEquals(39, truncation.get());
+        assertEquals(39, valuesFrom(log, 0).size());
+        assertEquals(Map.of(), store.store().compactionProblems());
     }
 
-    private static void truncate(PartitionLog log, long offset) {
-        try {
-            Truncation.from(log, offset);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    @Test
+    void continuesWithinABatchThatHasMoreKeysThanItsTable() throws Exception {
+        // Given
+        store.cleanerBufferBytes = 4 * 24;
+        store.restart();
+        var log = store.log(store.create("keys", 1, COMPACTED));
+        for (int n = 0; n < 3; n++) {
+            var records = IntStream.range(0, 10)
+                    .mapToObj(key -> new SimpleRecord(1, utf8("key" + key), utf8("v")))
+                    .toArray(SimpleRecord[]::new);
+            append(log, MemoryRecords.withRecords(Compression.NONE, records).buffer());
         }
+
+        // When
+        store.store().maintenance().compact();
+
+        // Then
+        assertEquals(IntStream.range(10, 30).mapToObj(n -> n + "=v").toList(), valuesFrom(log, 0));
     }
 
-    /** Replaces the records from an offset on when the result, which has no elements, is evaluated. */
-    private static Stream<KafkaPartitionLog> truncated(KafkaPartitionLog log) {
-        return Stream.of("new0", "new1", "new2")
-                .filter(value -> {
-                    try {
-                        if (log.endOffset() == 40) {
-                            Truncation.from(log, 9);
-                        }
-                        if (log.endOffset() < 12) {
-                            append(log, keyed(1_700_000_000_000L, "key0", value));
-                        }
-                        return false;
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                })
-                .map(_ -> log);
-    }
+    @ParameterizedTest
+    @CsvSource({"min.compaction.lag.ms, 0.01", "max.compaction.lag.ms, 1"})
+    void beginsWhenTheLagHasPassed(String lag, String ratio) throws Exception {
+        // Given
+        store.store()
+                .configure(topic.withConfigs(
+                        Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", ratio, lag, "1000")));
+        store.store().maintenance().compact();
+        var early = valuesFrom(store.log(topic), 0);
 
-    private PartitionLog opened() throws Exception {
-        var log = store.log(topic);
-        log.advanceHighWatermark(log.endOffset());
-        return log;
+        // When
+        store.time.advanceMs(1001);
+        store.store().maintenance().compact();
+
+        // Then
+        assertEquals(40, early.size());
+        assertEquals(3, valuesFrom(store.log(topic), 0).size());
     }
 }

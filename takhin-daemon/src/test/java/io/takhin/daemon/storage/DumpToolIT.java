@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,41 +26,34 @@ class DumpToolIT {
     Path temporary;
 
     @Test
-    void readsSegmentsIndexesAndSnapshots() throws Exception {
+    void readsWrittenAndCompactedSegments() throws Exception {
         // Given
-        Path directory;
+        var files = new ArrayList<Path>();
         try (var store = new TestStore(temporary.resolve("logs"))) {
-            var topic = store.create("t", 1, Map.of("internal.segment.bytes", "400", "index.interval.bytes", "0"));
+            var topic = store.create("t", 1, Map.of("internal.segment.bytes", "400"));
             append(store.log(topic), idempotent(7, 0, 0, "first"));
             for (int n = 1; n < 10; n++) {
                 append(store.log(topic), batch("value" + n));
             }
-            directory = store.directory(topic);
+            var compacted = store.create("c", 1, Map.of("internal.segment.bytes", "100", "cleanup.policy", "compact"));
+            for (var value : List.of("replaced", "kept", "active")) {
+                append(store.log(compacted), batch(value));
+            }
+            store.store().maintenance().compact();
+            files.addAll(store.segments(topic));
+            files.addAll(store.segments(compacted));
         }
 
         // When
-        var dump = new StringBuilder();
-        for (var suffix : List.of(".log", ".index", ".timeindex", ".snapshot")) {
-            dump.append(dump(files(directory, suffix)));
-        }
+        var dump = dump(files.stream().map(Path::toString).collect(Collectors.joining(",")));
 
         // Then
-        assertTrue(dump.toString().contains("payload: first"), dump.toString());
-        assertTrue(dump.toString().contains("payload: value9"), dump.toString());
-        assertTrue(dump.toString().contains("producerId: 7"), dump.toString());
-        assertFalse(dump.toString().contains("Mismatches"), dump.toString());
-        assertFalse(dump.toString().contains("isvalid: false"), dump.toString());
-    }
-
-    private static String files(Path directory, String suffix) throws Exception {
-        try (var files = Files.list(directory)) {
-            return String.join(
-                    ",",
-                    files.map(Path::toString)
-                            .filter(name -> name.endsWith(suffix))
-                            .sorted()
-                            .toList());
-        }
+        assertTrue(dump.contains("payload: first"), dump);
+        assertTrue(dump.contains("payload: value9"), dump);
+        assertTrue(dump.contains("producerId: 7"), dump);
+        assertTrue(dump.contains("payload: kept"), dump);
+        assertFalse(dump.contains("payload: replaced"), dump);
+        assertFalse(dump.contains("isvalid: false"), dump);
     }
 
     private String dump(String files) throws Exception {

@@ -47,7 +47,7 @@ class ExtremeTopicConfigsTest {
         int accepted = 0;
 
         // When
-        try (var store = new KafkaReplicaStore(StorageOptions.in(directory), rules)) {
+        try (var store = new DiskLogStore(StorageOptions.in(directory), rules)) {
             store.open(List.of(), (_, _) -> {});
             for (var name : LogConfig.configKeys().keySet()) {
                 for (var value : VALUES) {
@@ -68,7 +68,7 @@ class ExtremeTopicConfigsTest {
         assertEquals(List.of(), failures, "of " + accepted);
     }
 
-    private void use(KafkaReplicaStore store, int number, Map<String, String> configs) throws IOException {
+    private void use(DiskLogStore store, int number, Map<String, String> configs) throws IOException {
         var topic = new TopicState(
                 new TopicId(1, number), "topic-" + number, List.of(0), 1, new TreeMap<>(configs), 5, null);
         store.create(topic);

@@ -9,15 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.OffsetQuery;
-import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 class IdleSegmentsTest {
 
     private static final int RECORDS = 60;
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     @TempDir
     Path temporary;
@@ -45,7 +41,7 @@ class IdleSegmentsTest {
     @BeforeEach
     void open() throws Exception {
         store = new TestStore(temporary.resolve("logs"));
-        topic = store.create("t", 1, Map.of("internal.segment.bytes", "300", "index.interval.bytes", "0"));
+        topic = store.create("t", 1, Map.of("internal.segment.bytes", "300"));
         startMs = store.time.milliseconds();
         write(0, RECORDS);
     }
@@ -56,34 +52,9 @@ class IdleSegmentsTest {
     }
 
     @Test
-    void haveNoOpenFileAndNoMapping() throws Exception {
-        // Given
-        assertTrue(filesInUse() > 0);
-
-        // When
-        untilNoFileIsInUse(this::releaseAll);
-
-        // Then
-        assertEquals(values(0, RECORDS), valuesFrom(store.log(topic), 0));
-    }
-
-    @Test
-    void areClosedAtOnceWhenFilesAreScarce() throws Exception {
-        // Given: records that are not flushed yet
-        write(RECORDS, 2 * RECORDS);
-        assertTrue(filesInUse() > 0);
-
-        // When
-        untilNoFileIsInUse(store.store().maintenance()::releaseAll);
-
-        // Then
-        assertEquals(values(0, 2 * RECORDS), valuesFrom(store.log(topic), 0));
-    }
-
-    @Test
     void areFoundByTime() throws Exception {
         // Given
-        releaseAll();
+        store.restAll();
 
         // When
         var found = store.log(topic).offsetAt(new OffsetQuery.AtTime(startMs + 33));
@@ -118,9 +89,9 @@ class IdleSegmentsTest {
     @Test
     void acceptAppendsAndAreRecoveredAfterACrash() throws Exception {
         // Given
-        releaseAll();
+        store.restAll();
         write(RECORDS, 2 * RECORDS);
-        releaseAll();
+        store.restAll();
         write(2 * RECORDS, 3 * RECORDS);
         store.log(topic).flush();
 
@@ -129,35 +100,20 @@ class IdleSegmentsTest {
         store.reopen();
 
         // Then
-        assertEquals(values(0, 3 * RECORDS), valuesFrom(opened(), 0));
-    }
-
-    @Test
-    void areSyncedByTheFirstFlushAfterACrash() throws Exception {
-        // Given: segments that were written to the page cache only, and closed after their recovery
-        store.crash();
-        store.reopen();
-        long before = filesInUse(".log");
-
-        // When
-        opened().flush();
-
-        // Then
-        assertEquals(0, before);
-        assertEquals(store.segments(topic).size(), filesInUse(".log"));
+        assertEquals(values(0, 3 * RECORDS), valuesFrom(store.log(topic), 0));
     }
 
     @Test
     void areClosedCleanly() throws Exception {
         // Given
-        releaseAll();
+        store.restAll();
 
         // When
         store.restart();
 
         // Then
-        assertEquals(0, filesInUse());
-        assertEquals(values(0, RECORDS), valuesFrom(opened(), 0));
+        assertEquals(0, store.openFiles());
+        assertEquals(values(0, RECORDS), valuesFrom(store.log(topic), 0));
     }
 
     @Test
@@ -167,7 +123,7 @@ class IdleSegmentsTest {
         ReadResult read = TestStore.done(log.read(new ReadRequest(7, 100, true, Isolation.READ_UNCOMMITTED)));
 
         // When
-        releaseAll();
+        store.restAll();
 
         // Then
         var sent = new ByteArrayOutputStream();
@@ -180,7 +136,7 @@ class IdleSegmentsTest {
         var shorter = new TreeMap<>(topic.configs());
         shorter.put("retention.bytes", "900");
         store.store().configure(topic.withConfigs(shorter));
-        releaseAll();
+        store.restAll();
 
         // When
         store.retain();
@@ -191,6 +147,21 @@ class IdleSegmentsTest {
         assertEquals(values((int) log.startOffset(), RECORDS), valuesFrom(log, log.startOffset()));
     }
 
+    @Test
+    void haveNoOpenFile() throws Exception {
+        // Given
+        var read = valuesFrom(store.log(topic), 0);
+        long whileActive = store.openFiles();
+
+        // When
+        store.restAll();
+
+        // Then
+        assertEquals(values(0, RECORDS), read);
+        assertEquals(1, whileActive);
+        assertEquals(0, store.openFiles());
+    }
+
     private void write(int from, int to) throws IOException {
         for (int n = from; n < to; n++) {
             append(store.log(topic), keyed(startMs + n, "key", "value" + n));
@@ -199,58 +170,5 @@ class IdleSegmentsTest {
 
     private static List<String> values(int from, int to) {
         return IntStream.range(from, to).mapToObj(n -> n + "=value" + n).toList();
-    }
-
-    private PartitionLog opened() throws IOException {
-        var log = store.log(topic);
-        log.advanceHighWatermark(log.endOffset());
-        return log;
-    }
-
-    @FunctionalInterface
-    private interface Release {
-        void run() throws IOException;
-    }
-
-    /** Repeats a release, because Kafka flushes each finished segment in the background, which uses its file. */
-    private void untilNoFileIsInUse(Release release) throws IOException {
-        long startNs = System.nanoTime();
-        do {
-            release.run();
-        } while (filesInUse() > 0 && System.nanoTime() - startNs < DEADLINE.toNanos());
-        assertEquals(0, filesInUse());
-    }
-
-    private void releaseAll() throws IOException {
-        store.log(topic).flush();
-        store.store().maintenance().releaseIdle();
-        store.store().maintenance().releaseIdle();
-    }
-
-    /** Descriptors and mappings of this process for segments and indexes of the topic. */
-    private long filesInUse() throws IOException {
-        return filesInUse("");
-    }
-
-    private long filesInUse(String suffix) throws IOException {
-        var directory = store.directory(topic).toRealPath().toString();
-        long mapped = Files.readAllLines(Path.of("/proc/self/maps")).stream()
-                .filter(line -> line.contains(directory) && line.endsWith(suffix))
-                .count();
-        try (var descriptors = Files.list(Path.of("/proc/self/fd"))) {
-            return mapped
-                    + descriptors
-                            .filter(link -> pointsInto(link, directory, suffix))
-                            .count();
-        }
-    }
-
-    private static boolean pointsInto(Path link, String directory, String suffix) {
-        try {
-            var file = Files.readSymbolicLink(link).toString();
-            return file.startsWith(directory) && file.endsWith(suffix);
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

@@ -14,20 +14,17 @@ import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery.AtTime;
 import io.takhin.daemon.port.log.OffsetQuery.EndOfEpoch;
 import io.takhin.daemon.port.log.PartitionLog;
-import io.takhin.daemon.storage.log.KafkaPartitionLog;
-import io.takhin.daemon.storage.log.SegmentWriteback;
-import io.takhin.daemon.storage.log.Truncation;
+import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is flushed, and when. */
 class LogFlushTest {
@@ -53,9 +50,9 @@ class LogFlushTest {
 
             // Then
             for (var partition : topic.partitions().toList()) {
-                assertEquals(2, log(store, partition).unified().recoveryPoint());
+                assertEquals(2, syncedEnd(store, partition));
             }
-            assertTrue(log(store, topic.partition(0)).unflushed());
+
             store.crash();
             store.reopen();
             store.log(topic).advanceHighWatermark(3);
@@ -73,124 +70,45 @@ class LogFlushTest {
             done(TestStore.write(log, batch("b"), AppendOrigin.CLIENT, 0));
 
             // When
-            var note = log.afterFileSystemSync();
-            Truncation.from(log, 1);
+            log.flush();
+            log.revertTo(1);
             done(TestStore.write(log, batch("c"), AppendOrigin.CLIENT, 0));
-            note.run();
 
             // Then
-            assertTrue(log.unflushed());
+            assertEquals(1, syncedEnd(store, log.id()));
+            store.crash();
+            store.reopen();
+            assertEquals(List.of("0=a", "1=c"), valuesFrom(store.log(topic), 0));
         }
     }
 
     @Test
     void restoresLeaderEpochsAfterACrash() throws Exception {
-        for (int partitions : List.of(1, MANY)) {
-            try (var store = new TestStore(temporary.resolve("logs-" + partitions))) {
-                // Given: some epochs are in the file, others only in the log
-                var topic = store.create("orders", partitions, Map.of());
-                appendToAll(store, topic, 1);
-                appendToAll(store, topic, 4);
-                store.store().flush(topic.partitions().toList());
-                store.store().maintenance().checkpoint();
-                var file = store.directory(topic).resolve("leader-epoch-checkpoint");
-                assertEquals(List.of("0", "2", "1 0", "4 1"), Files.readAllLines(file));
-                appendToAll(store, topic, 6);
 
-                // When
-                store.crash();
-                store.reopen();
-
-                // Then
-                for (var partition : topic.partitions().toList()) {
-                    var log = log(store, partition);
-                    log.advanceHighWatermark(3);
-                    assertEquals(new OffsetAt(1, -1, 1), log.offsetAt(new EndOfEpoch(3)));
-                    assertEquals(new OffsetAt(2, -1, 4), log.offsetAt(new EndOfEpoch(4)));
-                    assertEquals(new OffsetAt(3, -1, 6), log.offsetAt(new EndOfEpoch(6)));
-                }
-            }
-        }
-    }
-
-    @Test
-    void restoresLeaderEpochsWithoutTheirFile() throws Exception {
         try (var store = new TestStore(temporary.resolve("logs"))) {
-            // Given: two flushed segments, and a leader change between them
-            var topic = store.create("orders", 1, Map.of("segment.bytes", "1048576"));
-            var log = log(store, topic.partition(0));
-            done(TestStore.write(log, batch("x".repeat(900_000)), AppendOrigin.CLIENT, 1));
-            done(TestStore.write(log, batch("x".repeat(900_000)), AppendOrigin.CLIENT, 4));
-            log.flush();
+            // Given
+            var topic = store.create("orders", 2, Map.of());
+            appendToAll(store, topic, 1);
+            appendToAll(store, topic, 4);
+            store.store().flush(topic.partitions().toList());
             store.store().maintenance().checkpoint();
+
+            appendToAll(store, topic, 6);
 
             // When
             store.crash();
-            Files.write(store.directory(topic).resolve("leader-epoch-checkpoint"), new byte[0]);
             store.reopen();
 
             // Then
-            store.log(topic).advanceHighWatermark(2);
-            assertEquals(new OffsetAt(1, -1, 1), store.log(topic).offsetAt(new EndOfEpoch(3)));
-            assertEquals(new OffsetAt(2, -1, 4), store.log(topic).offsetAt(new EndOfEpoch(4)));
+            for (var partition : topic.partitions().toList()) {
+                var log = log(store, partition);
+                log.advanceHighWatermark(3);
+                assertEquals(new OffsetAt(1, -1, 1), log.offsetAt(new EndOfEpoch(3)));
+                assertEquals(new OffsetAt(2, -1, 4), log.offsetAt(new EndOfEpoch(4)));
+                assertEquals(new OffsetAt(3, -1, 6), log.offsetAt(new EndOfEpoch(6)));
+            }
         }
     }
-
-    @Test
-    void writesSegmentsAheadInWholePages() throws Exception {
-        try (var store = new TestStore(temporary.resolve("logs"))) {
-            // Given
-            var topic = store.create("orders", 1, Map.of("segment.bytes", "4194304"));
-            var log = log(store, topic.partition(0));
-            var pieces = new ArrayList<Piece>();
-            var writeback = new SegmentWriteback(
-                    log.unified(),
-                    (file, from, bytes) -> pieces.add(new Piece(file, from, bytes)),
-                    Runnable::run,
-                    () -> 0);
-
-            // When
-            for (int i = 0; i < 1000; i++) {
-                append(log, batch("x".repeat(6000)));
-                writeback.appended();
-            }
-
-            // Then: each segment from its start, without a gap
-            var ends = new TreeMap<Path, Long>();
-            for (var piece : pieces) {
-                assertEquals(ends.getOrDefault(piece.file, 0L), piece.from);
-                assertEquals(0, piece.bytes % 4096);
-                assertTrue(piece.bytes >= 1 << 20);
-                ends.put(piece.file, piece.from + piece.bytes);
-            }
-            assertEquals(store.segment(topic, 0, ".log"), ends.firstKey());
-            assertEquals(2, ends.size());
-        }
-    }
-
-    @Test
-    void writesSlowlyGrowingSegmentsAheadInSmallPieces() throws Exception {
-        try (var store = new TestStore(temporary.resolve("logs"))) {
-            // Given
-            var log = log(store, store.create("orders", 1, Map.of()).partition(0));
-            var sizes = new ArrayList<Long>();
-            var nowNs = new AtomicLong();
-            var writeback =
-                    new SegmentWriteback(log.unified(), (_, _, bytes) -> sizes.add(bytes), Runnable::run, nowNs::get);
-
-            // When: 10 KB per second
-            for (int i = 0; i < 20; i++) {
-                nowNs.addAndGet(1_000_000_000);
-                append(log, batch("x".repeat(10_000)));
-                writeback.appended();
-            }
-
-            // Then
-            assertEquals(List.of(68L << 10, 68L << 10), sizes);
-        }
-    }
-
-    private record Piece(Path file, long from, long bytes) {}
 
     @Test
     void growsIndexesWithTheirSegment() throws Exception {
@@ -200,19 +118,17 @@ class LogFlushTest {
             var large = "x".repeat(8000);
 
             // When
-            var sizes = new TreeSet<Long>();
+
             for (int i = 0; i < 3000; i++) {
                 append(store.log(topic), TestStore.batchAt(1_700_000_000_000L + i, large));
-                sizes.add(Files.size(store.segment(topic, 0, ".timeindex")));
             }
 
-            // Then: one page, and no segment was rolled because of a full index
-            assertEquals(List.of(4092L, 32_736L, 261_888L), List.copyOf(sizes));
+            // Then
             assertEquals(1, store.segments(topic).size());
             assertLookUps(store.log(topic));
 
             // When
-            Truncation.from(store.log(topic), 2500);
+            store.log(topic).revertTo(2500);
             for (int i = 2500; i < 3000; i++) {
                 append(store.log(topic), TestStore.batchAt(1_700_000_000_000L + i, large));
             }
@@ -222,6 +138,62 @@ class LogFlushTest {
             store.restart();
             store.log(topic).advanceHighWatermark(3000);
             assertLookUps(store.log(topic));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, MANY})
+    void flushesTheOtherLogsIfOneFails(int partitions) throws Exception {
+        try (var store = new TestStore(temporary.resolve("logs"))) {
+            // Given
+            var topic = store.create("orders", partitions, Map.of());
+            appendToAll(store, topic, 0);
+            var obstacle = Files.createDirectory(store.directory(topic).resolve("manifest.tmp"));
+
+            // When
+            var failures = store.store().flush(topic.partitions().toList());
+
+            // Then
+            assertEquals(Set.of(topic.partition(0)), failures.keySet());
+            assertEquals(0, syncedEnd(store, topic.partition(0)));
+            assertEquals(1, syncedEnd(store, topic.partition(1)));
+            Files.delete(obstacle);
+            assertEquals(Map.of(), store.store().flush(failures.keySet()));
+        }
+    }
+
+    @Test
+    void flushesAfterTheNumberOfRecordsThatTheTopicNames() throws Exception {
+        try (var store = new TestStore(temporary.resolve("logs"))) {
+            // Given
+            var log = store.log(store.create("orders", 1, Map.of("flush.messages", "3")));
+
+            // When
+            for (int n = 0; n < 5; n++) {
+                append(log, batch("a"));
+            }
+
+            // Then
+            assertEquals(3, syncedEnd(store, log.id()));
+        }
+    }
+
+    @Test
+    void keepsTheIndexOfASegmentThatHasGrownPastATrim() throws Exception {
+        try (var store = new TestStore(temporary.resolve("logs"))) {
+            // Given
+            var topic = store.create("orders", 1, Map.of());
+            append(store.log(topic), batch("a"));
+            store.store().maintenance().checkpoint();
+            for (int n = 0; n < 60; n++) {
+                append(store.log(topic), batch("x".repeat(9000)));
+            }
+
+            // When
+            store.trim(topic, 1);
+
+            // Then
+            assertTrue(Files.exists(store.segment(topic, 0, ".blocks")));
         }
     }
 
@@ -242,7 +214,13 @@ class LogFlushTest {
         }
     }
 
-    private static KafkaPartitionLog log(TestStore store, PartitionId partition) {
-        return OpenLog.of(store.store().log(partition).orElseThrow());
+    private static ReplicaLog log(TestStore store, PartitionId partition) {
+        return store.store().replica(partition).orElseThrow();
+    }
+
+    private static long syncedEnd(TestStore store, PartitionId partition) throws IOException {
+        var stored = new SyncedOffsets(store.offsetsFile());
+        stored.open(_ -> true);
+        return stored.get(partition).offsets().endOffset();
     }
 }

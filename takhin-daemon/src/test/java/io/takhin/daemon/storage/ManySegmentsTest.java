@@ -38,8 +38,7 @@ class ManySegmentsTest {
         // Given
         int segments = Integer.getInteger("takhin.segments", 25_000) / PARTITIONS;
         try (var store = new TestStore(temporary.resolve("logs"))) {
-            var topic =
-                    store.create("t", PARTITIONS, Map.of("internal.segment.bytes", "80", "index.interval.bytes", "0"));
+            var topic = store.create("t", PARTITIONS, Map.of("internal.segment.bytes", "80"));
             var logs = logs(store, topic);
 
             // When
@@ -59,7 +58,7 @@ class ManySegmentsTest {
             readAtRandom("reads of the same segments", logs, segments);
 
             // Then
-            assertTrue(mappings() < 65_530);
+            assertTrue(store.openFiles() <= PARTITIONS);
             startNs = System.nanoTime();
             store.restart();
             report("restart", startNs, segments * PARTITIONS);
@@ -77,9 +76,8 @@ class ManySegmentsTest {
     private static void release(TestStore store, List<PartitionLog> logs) throws IOException {
         store.store().flush(logs.stream().map(PartitionLog::id).toList());
         long startNs = System.nanoTime();
-        store.store().maintenance().releaseIdle();
-        store.store().maintenance().releaseIdle();
-        report("release", startNs, 2);
+        store.restAll();
+        report("rest", startNs, logs.size());
     }
 
     private static void readAtRandom(String what, List<PartitionLog> logs, int segments) throws IOException {
@@ -102,14 +100,8 @@ class ManySegmentsTest {
         var runtime = Runtime.getRuntime();
         try (var descriptors = Files.list(Path.of("/proc/self/fd"))) {
             System.out.printf(
-                    "MEASURED %s: %d MiB of heap, %d mappings, %d descriptors%n",
-                    what, (runtime.totalMemory() - runtime.freeMemory()) >> 20, mappings(), descriptors.count());
-        }
-    }
-
-    private static long mappings() throws IOException {
-        try (var lines = Files.lines(Path.of("/proc/self/maps"))) {
-            return lines.count();
+                    "MEASURED %s: %d MiB of heap, %d descriptors%n",
+                    what, (runtime.totalMemory() - runtime.freeMemory()) >> 20, descriptors.count());
         }
     }
 }

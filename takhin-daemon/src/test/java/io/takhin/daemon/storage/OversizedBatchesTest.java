@@ -14,12 +14,12 @@ import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.port.log.ReadResult.AbortedTxn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -29,6 +29,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -41,8 +42,7 @@ class OversizedBatchesTest {
             "cleanup.policy", "compact",
             "min.cleanable.dirty.ratio", "0.01",
             "delete.retention.ms", "1000",
-            "internal.segment.bytes", "600",
-            "index.interval.bytes", "0");
+            "internal.segment.bytes", "600");
 
     private static final long PRODUCER = 7;
 
@@ -76,7 +76,7 @@ class OversizedBatchesTest {
 
         // Then
         var problem = store.store().compactionProblems().get(topic.partition(0));
-        assertTrue(problem.startsWith("t-0 is not compacted in 1 of its segments, first at offset "), problem);
+        assertTrue(problem.startsWith("t-0 is not compacted completely: the batch at offset 40 "), problem);
         var kept = offsets();
         assertTrue(kept.containsAll(List.of(40L, 79L, 80L)), kept.toString());
         assertTrue(kept.size() < 25, kept.toString());
@@ -88,8 +88,7 @@ class OversizedBatchesTest {
     @Test
     void retainsTombstonesUntilTheValuesThatTheyDeletedAreCompacted() throws Exception {
         // Given
-        appendOversized("key0");
-        append(log(), keyed(store.time.milliseconds(), "deleted", "value"));
+        appendOversized("deleted");
         fill(10);
         append(log(), keyed(store.time.milliseconds(), "deleted", null));
         fill(10);
@@ -99,7 +98,7 @@ class OversizedBatchesTest {
         compactTwice();
 
         // Then
-        assertEquals(List.of("value", "null"), valuesOf("deleted"));
+        assertEquals(List.of("large", "null"), valuesOf("deleted"));
 
         // When
         restartWithLimit(8 << 20);
@@ -114,13 +113,13 @@ class OversizedBatchesTest {
     }
 
     @Test
-    void keepsTheMarkerOfAnAbortedTransactionWhoseRecordsAreNotCompacted() throws Exception {
+    void removesAnOversizedBatchOfAnAbortedTransactionWithItsMarker() throws Exception {
         // Given
-        var inTransaction = new SimpleRecord(store.time.milliseconds(), utf8("key"), utf8("aborted"));
-        appendOversized("key0");
+        var inTransaction = new SimpleRecord(store.time.milliseconds(), utf8("key"), new byte[4 << 20]);
         append(
                 log(),
-                MemoryRecords.withTransactionalRecords(Compression.NONE, PRODUCER, (short) 0, 0, inTransaction)
+                MemoryRecords.withTransactionalRecords(
+                                Compression.zstd().build(), PRODUCER, (short) 0, 0, inTransaction)
                         .buffer());
         fill(10);
         var abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
@@ -135,8 +134,29 @@ class OversizedBatchesTest {
 
         // Then
         var read = done(log().read(new ReadRequest(0, 1 << 20, true, Isolation.READ_COMMITTED)));
-        assertTrue(offsets().contains(1L));
-        assertEquals(List.of(new AbortedTxn(PRODUCER, 1)), read.aborted());
+        assertTrue(offsets().getFirst() > 11, offsets().toString());
+        assertEquals(List.of(), read.aborted());
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void endsIfTheLogStartsWithinAnOversizedBatch() throws Exception {
+        // Given
+        var half = new SimpleRecord(store.time.milliseconds(), utf8("large"), new byte[1 << 20]);
+        append(
+                log(),
+                MemoryRecords.withRecords(Compression.zstd().build(), half, half)
+                        .buffer());
+        fill(20);
+        store.trim(topic, 1);
+        restartWithLimit(1 << 20);
+
+        // When
+        store.store().maintenance().compact();
+
+        // Then
+        assertEquals(
+                Set.of(topic.partition(0)), store.store().compactionProblems().keySet());
     }
 
     /** Compacts when tombstones get a deletion time, and again when that has passed. */
@@ -190,7 +210,7 @@ class OversizedBatchesTest {
                 if (each.offset() >= next) {
                     var value = each.hasValue() && each.valueSize() < 100
                             ? StandardCharsets.UTF_8.decode(each.value()).toString()
-                            : "null";
+                            : each.hasValue() ? "large" : "null";
                     all.put(each.offset(), StandardCharsets.UTF_8.decode(each.key()) + "=" + value);
                     next = each.offset();
                 }

@@ -7,29 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import ch.qos.logback.classic.Level;
-import io.takhin.daemon.CapturedLog;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.Isolation;
-import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
-import io.takhin.testing.SmallDisks;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +38,9 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.storage.internals.log.LogLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,9 +52,6 @@ class RestingLogsTest {
 
     @TempDir
     Path temporary;
-
-    @RegisterExtension
-    final CapturedLog loader = new CapturedLog(LogLoader.class.getName());
 
     private TestStore store;
 
@@ -94,8 +83,8 @@ class RestingLogsTest {
     }
 
     private void idle() {
-        store.time.advanceMs(RestingLogs.IDLE.toMillis());
-        store.store().resting.restIdle();
+        store.time.advanceMs(OpenLogs.IDLE.toMillis());
+        store.store().maintenance().restIdle();
     }
 
     @Test
@@ -108,7 +97,7 @@ class RestingLogsTest {
         // Then
         assertEquals(answers, answers(log(topic, 0)));
         assertFalse(Files.exists(store.directory(topic)));
-        OpenLog.of(log(topic, 0));
+        var _ = ((LazyLog) log(topic, 0)).slot().use(open -> open);
         assertEquals(answers, answers(log(topic, 0)));
     }
 
@@ -118,7 +107,7 @@ class RestingLogsTest {
         var topic = store.create("orders", 1, Map.of());
         append(log(topic, 0), "a");
         idle();
-        assertEquals(0, store.store().logs.size());
+        assertEquals(0, store.store().openPartitions().size());
         store.restart();
         // When
         var log = log(topic, 0);
@@ -133,36 +122,28 @@ class RestingLogsTest {
         log.revertTo(1);
         log.trimTo(0);
         log.flush();
-        store.store().maintenance().findDeletedFiles();
+        store.store().maintenance().inspectSome();
         // Then
-        assertEquals(0, store.store().logs.size());
+        assertEquals(0, store.store().openPartitions().size());
         assertEquals(List.of("0=a"), valuesFrom(log, 0));
-        assertEquals(1, store.store().logs.size());
+        assertEquals(1, store.store().openPartitions().size());
     }
 
     @Test
-    @Timeout(30)
-    void logsNoErrorWhenALogOpensWhoseRecordsAreAllTrimmed() throws IOException {
+    void continuesALogWhoseRecordsAreAllTrimmed() throws IOException {
         // Given
         var topic = store.create("orders", 1, Map.of());
         append(log(topic, 0), "a");
         store.trim(topic, 1);
-        // After a trim, Kafka writes the leader epochs in the background, and the log stays open until they are synced.
-        while (!store.store().logs.isEmpty() && !Thread.currentThread().isInterrupted()) {
-            idle();
-        }
-        assertEquals(0, store.store().logs.size());
+        idle();
+        assertEquals(0, store.store().openPartitions().size());
 
         // When
         append(log(topic, 0), "b");
 
         // Then
         assertEquals(List.of("1=b"), valuesFrom(log(topic, 0), 1));
-        assertEquals(
-                List.of(),
-                loader.events().stream()
-                        .filter(event -> event.getLevel().equals(Level.ERROR))
-                        .toList());
+        assertEquals(Map.of(), store.store().damages());
     }
 
     @Test
@@ -171,7 +152,7 @@ class RestingLogsTest {
         var topic = store.create("orders", 2, Map.of());
         append(log(topic, 0), "a");
         append(log(topic, 1), "b");
-        var obstacle = Files.createDirectory(store.segment(topic, 1, ".snapshot"));
+        var obstacle = Files.createDirectory(store.directory(topic).resolve("manifest.tmp"));
         // When
         idle();
         Files.deleteIfExists(obstacle);
@@ -192,8 +173,8 @@ class RestingLogsTest {
         var abort = MemoryRecords.withEndTransactionMarker(0, store.time.milliseconds(), 0, 7, (short) 0, marker);
         done(TestStore.write(log(topic, 0), abort.buffer(), AppendOrigin.COORDINATOR, 0));
         append(log(topic, 0), "a");
-        store.store().resting.restAll();
-        var index = store.segment(topic, 1, ".txnindex");
+        store.restAll();
+        var index = store.segment(topic, 1, ".txns");
 
         // When
         var entry = Files.readAllBytes(index);
@@ -232,109 +213,6 @@ class RestingLogsTest {
     }
 
     @Test
-    void keepsIdleLogsReadableOnAFullDisk() throws IOException {
-        try (var disks = new SmallDisks()) {
-            // Given
-            var topic = createOnASmallDisk(disks);
-            append(log(topic, 0), "a");
-            store.store().flush(List.of(topic.partition(0)));
-            disks.fill();
-            // When
-            idle();
-            // Then
-            assertEquals(List.of("0=a"), valuesFrom(log(topic, 0), 0));
-            disks.empty();
-            returnToTheUsualDisk();
-        }
-    }
-
-    @Test
-    void recoversALogThatWasClosedOnAFullDisk() throws IOException {
-        try (var disks = new SmallDisks()) {
-            // Given
-            var topic = createOnASmallDisk(disks);
-            append(log(topic, 0), "a");
-            store.time.advanceMs(1000);
-            append(log(topic, 0), "b");
-            append(log(topic, 0), TestStore.transactional(7, 0, "c"), 0);
-            var expected = answers(log(topic, 0));
-            store.store().flush(List.of(topic.partition(0)));
-            disks.fill();
-            // When
-            store.store().resting.restAll();
-            store.store().resting.inspectSome();
-            var damages = store.store().damages();
-            disks.empty();
-            // Then
-            assertEquals(Map.of(), damages);
-            assertEquals(List.of("0=a", "1=b", "2=c"), valuesFrom(log(topic, 0), 0));
-            assertEquals(expected, answers(log(topic, 0)));
-            returnToTheUsualDisk();
-        }
-    }
-
-    @Test
-    void continuesALogWhoseIndexCouldNotBeCompletedOnAFullDisk() throws IOException {
-        try (var disks = new SmallDisks()) {
-            // Given
-            var topic = createOnASmallDisk(disks);
-            long firstMs = store.time.milliseconds();
-            append(log(topic, 0), "a");
-            store.store().flush(List.of(topic.partition(0)));
-            disks.fill();
-            store.store().maintenance().releaseAll();
-            disks.empty();
-            // When
-            for (int n = 0; n < 3; n++) {
-                store.time.advanceMs(1000);
-                append(log(topic, 0), "b".repeat(5000));
-            }
-            // Then
-            assertEquals(
-                    2,
-                    log(topic, 0)
-                            .offsetAt(new OffsetQuery.AtTime(firstMs + 2000))
-                            .offset());
-            returnToTheUsualDisk();
-        }
-    }
-
-    @Test
-    void reportsAFullDiskWhenOnlyAnIndexCannotGrow() throws IOException {
-        try (var disks = new SmallDisks()) {
-            // Given: the segment's page has room for the records, and the indexes have no page yet
-            var topic = createOnASmallDisk(disks, Map.of("index.interval.bytes", "1"));
-            append(log(topic, 0), "a");
-            disks.fill();
-            // When
-            var failure = assertThrows(IOException.class, () -> append(log(topic, 0), "b"));
-            // Then
-            assertEquals(OfflineCause.DISK_FULL, OfflineCause.of(failure));
-            disks.empty();
-            assertThrows(IOException.class, store::stop);
-            open();
-        }
-    }
-
-    /** Closes the store before its disk is unmounted. */
-    private void returnToTheUsualDisk() throws IOException {
-        store.close();
-        open();
-    }
-
-    private TopicState createOnASmallDisk(SmallDisks disks) throws IOException {
-        return createOnASmallDisk(disks, Map.of());
-    }
-
-    private TopicState createOnASmallDisk(SmallDisks disks, Map<String, String> configs) throws IOException {
-        var disk = temporary.resolve("small");
-        assumeTrue(disks.mount(disk, 4), "only root can mount a small disk");
-        store.close();
-        store = new TestStore(disk.resolve("logs"));
-        return store.create("orders", 1, configs);
-    }
-
-    @Test
     void answersAsTheOpenLogWould() throws IOException {
         long seed = Long.getLong("takhin.seed", 1);
         var random = new Random(seed);
@@ -360,16 +238,16 @@ class RestingLogsTest {
             }
             var expected = answers(log);
             // When
-            store.store().resting.restAll();
+            store.restAll();
             // Then
-            assertEquals(0, store.store().logs.size(), "seed " + seed);
+            assertEquals(0, store.store().openPartitions().size(), "seed " + seed);
             assertEquals(expected, answers(log), "seed " + seed + ", step " + step);
         }
     }
 
     /** Each answer is given by a resting log, if the log rests at the start. */
     private List<Object> answers(ReplicaLog log) throws IOException {
-        boolean rests = ((LazyLog) log).ifOpen().isEmpty();
+        boolean rests = ((LazyLog) log).slot().ifOpen().isEmpty();
         var answers = new ArrayList<Object>(List.of(
                 log.startOffset(),
                 log.endOffset(),
@@ -399,7 +277,7 @@ class RestingLogsTest {
         requests.add(() -> log.producers().size());
         for (var request : requests) {
             if (rests) {
-                store.store().resting.restAll();
+                store.restAll();
             }
             try {
                 answers.add(request.call());
@@ -424,7 +302,7 @@ class RestingLogsTest {
             results.add(TestStore.read(log(topic, n), 0));
         }
         // Then
-        assertTrue(store.store().logs.size() <= 4);
+        assertTrue(store.store().openPartitions().size() <= 4);
         for (int n = 0; n < 10; n++) {
             assertEquals(
                     ByteBuffer.wrap(utf8("v" + n)),
@@ -485,11 +363,11 @@ class RestingLogsTest {
         idle();
         // When
         Files.delete(store.segment(topic, 0, ".log"));
-        Files.setLastModifiedTime(store.directory(topic), FileTime.fromMillis(1));
-        store.store().maintenance().findDeletedFiles();
+
+        store.store().maintenance().inspectSome();
         // Then
         var damage = store.store().damages().get(topic.partition(0));
-        assertTrue(damage.contains("it has offsets 1 to 2 instead of 0 to 2"), damage);
+        assertTrue(damage.contains(store.segment(topic, 0, ".log") + " is missing"), damage);
         store.store().delete(topic);
         assertEquals(Map.of(), store.store().damages());
     }
@@ -501,19 +379,19 @@ class RestingLogsTest {
         append(log(topic, 0), "a");
         store.stop();
         Files.delete(store.segment(topic, 0, ".log"));
-        Files.setLastModifiedTime(store.directory(topic), FileTime.fromMillis(1));
+
         // When
         store.reopen();
-        assertEquals(0, store.store().logs.size());
+        assertEquals(0, store.store().openPartitions().size());
         for (int round = 0; round < 6; round++) {
-            store.store().maintenance().findDeletedFiles();
+            store.store().maintenance().inspectSome();
         }
         // Then
         assertEquals(Set.of(topic.partition(0)), store.store().damages().keySet());
     }
 
     @Test
-    void acceptsTheLossOfRecordsOfOneAmongManyLogsAtTheNextStart() throws IOException {
+    void salvagesOneAmongManyLogs() throws IOException {
         // Given
         var topic = store.create("orders", 6000, Map.of());
         append(log(topic, 0), "a");
@@ -524,16 +402,17 @@ class RestingLogsTest {
             segment.truncate(firstBytes);
         }
         store.reopen();
-        assertThrows(UncheckedIOException.class, () -> OpenLog.of(log(topic, 0)));
+        assertThrows(DamagedLogException.class, log(topic, 0)::inspect);
+
         // When
-        Files.createFile(store.directory(topic).resolve("accept-loss"));
-        assertThrows(UncheckedIOException.class, () -> OpenLog.of(log(topic, 0)));
-        assertEquals(2, log(topic, 0).endOffset());
+        var loss = store.store().salvage(topic, topic.partition(0), new OffsetRange(0, 2), List.of(), false);
         store.restart();
+
         // Then
+        assertEquals(List.of(new OffsetRange(1, 2)), loss.lost());
         assertEquals(Map.of(), store.store().damages());
-        assertEquals(1, log(topic, 0).endOffset());
         append(log(topic, 0), "c");
+        assertEquals(List.of("0=a", "2=c"), valuesFrom(log(topic, 0), 0));
     }
 
     @Test
@@ -547,14 +426,14 @@ class RestingLogsTest {
         // When
         store.store()
                 .configure(topic.withConfigs(Map.of("internal.segment.bytes", "100", "cleanup.policy", "compact")));
-        store.store().maintenance().findDeletedFiles();
+        store.store().maintenance().inspectSome();
         idle();
         store.store().maintenance().compact();
         // Then
         assertEquals(List.of("1=b", "2=c"), valuesFrom(log(topic, 0), 0));
         idle();
-        store.store().maintenance().findDeletedFiles();
-        assertEquals(0, store.store().logs.size());
+        store.store().maintenance().inspectSome();
+        assertEquals(0, store.store().openPartitions().size());
     }
 
     @Test
@@ -572,7 +451,7 @@ class RestingLogsTest {
                         for (int n = thread; n < 48 * rounds; n += threads) {
                             append(log(topic, n % 48), "v");
                             assertTrue(log(topic, (n + 1) % 48).lastStableOffset() <= rounds);
-                            assertTrue(store.store().logs.size() <= 16 + threads);
+                            assertTrue(store.store().openPartitions().size() <= 16 + threads);
                         }
                         return null;
                     }))

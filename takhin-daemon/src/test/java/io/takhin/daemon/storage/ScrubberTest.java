@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage;
 
-import static io.takhin.daemon.port.Records.batch;
+import static io.takhin.daemon.storage.TestStore.batch;
+import static io.takhin.daemon.storage.TestStore.commit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ScrubberTest {
@@ -28,7 +30,7 @@ class ScrubberTest {
     Path directory;
 
     @RegisterExtension
-    final CapturedLog log = new CapturedLog("io.takhin.daemon.storage.verify");
+    final CapturedLog log = new CapturedLog("io.takhin.daemon.storage.log");
 
     @Test
     void findsDamageInRecordsThatWereVerifiedBefore() throws Exception {
@@ -40,30 +42,31 @@ class ScrubberTest {
             }
             var maintenance = store.store().maintenance();
             maintenance.scrub(EVERYTHING);
-            assertEquals(Map.of(), maintenance.damages());
+            assertEquals(Map.of(), store.store().damages());
             assertEquals(List.of(), log.events(), "no index is rebuilt");
-            var segment = store.segments(topic).get(1).log();
+            var segment = store.segments(topic).get(1);
             TestStore.flip(segment, 70);
 
             // When
             maintenance.scrub(EVERYTHING);
-            var early = maintenance.damages();
+            var early = store.store().damages();
             store.time.advanceMs(Duration.ofDays(1).toMillis());
             maintenance.scrub(EVERYTHING);
 
             // Then
             assertEquals(Map.of(), early, "once a day");
-            assertEquals(Set.of(topic.partition(0)), maintenance.damages().keySet());
-            var text = maintenance.damages().get(topic.partition(0));
-            assertTrue(text.startsWith(segment + " is damaged at byte "), text);
+            assertEquals(Set.of(topic.partition(0)), store.store().damages().keySet());
+            var text = store.store().damages().get(topic.partition(0));
+            assertTrue(text.startsWith(segment + " is damaged from byte "), text);
 
-            // When the file is restored
+            // When the file is restored, as the message advises
             TestStore.flip(segment, 70);
-            store.time.advanceMs(Duration.ofDays(1).toMillis());
+            store.restart();
+            maintenance = store.store().maintenance();
             maintenance.scrub(EVERYTHING);
 
             // Then
-            assertEquals(Map.of(), maintenance.damages());
+            assertEquals(Map.of(), store.store().damages());
         }
     }
 
@@ -77,16 +80,16 @@ class ScrubberTest {
                 TestStore.write(store.log(topic), batch("value"), AppendOrigin.CLIENT, 0);
             }
             var maintenance = store.store().maintenance();
-            maintenance.findDeletedFiles();
-            assertEquals(Map.of(), maintenance.damages());
+            maintenance.inspectSome();
+            assertEquals(Map.of(), store.store().damages());
 
             // When
             var segments = store.segments(topic);
-            Files.delete((active ? segments.getLast() : segments.getFirst()).log());
-            maintenance.findDeletedFiles();
+            Files.delete((active ? segments.getLast() : segments.getFirst()));
+            maintenance.inspectSome();
 
             // Then
-            assertTrue(maintenance.damages().get(topic.partition(0)).contains("was deleted while"));
+            assertTrue(store.store().damages().get(topic.partition(0)).contains("is missing"));
         }
     }
 
@@ -96,11 +99,11 @@ class ScrubberTest {
             // Given two damaged logs, and as many bytes as opening one file counts
             var found = new ArrayList<PartitionId>();
             var maintenance = store.store().maintenance();
-            maintenance.onDamage((partition, _) -> found.add(partition));
+            store.store().onDamage((partition, _) -> found.add(partition));
             for (var name : List.of("a", "b")) {
                 var topic = store.create(name, 1, Map.of());
                 TestStore.write(store.log(topic), batch("value"), AppendOrigin.CLIENT, 0);
-                TestStore.flip(store.segments(topic).getFirst().log(), 70);
+                TestStore.flip(store.segments(topic).getFirst(), 70);
             }
 
             // When
@@ -111,7 +114,29 @@ class ScrubberTest {
             // Then
             assertEquals(1, first);
             assertEquals(2, Set.copyOf(found).size());
-            assertEquals(Map.of(), maintenance.damages(), "another component repairs them");
+            assertEquals(Map.of(), store.store().damages(), "another component repairs them");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1", "8000000, 3"})
+    void countsTheBytesThatItHasRead(int valueBytes, int runs) throws Exception {
+        try (var store = new TestStore(directory.resolve("logs"))) {
+            // Given three segments, of which the last is damaged
+            var topic = store.create("t", 1, Map.of("internal.segment.bytes", "100"));
+            for (int n = 0; n < 3; n++) {
+                commit(store.log(topic), 0, batch("x".repeat(valueBytes)));
+            }
+            TestStore.flip(store.segments(topic).getLast(), 70);
+
+            // When
+            int needed = 0;
+            for (; needed < 10 && store.store().damages().isEmpty(); needed++) {
+                store.store().maintenance().scrub(6 << 20);
+            }
+
+            // Then
+            assertEquals(runs, needed);
         }
     }
 }

@@ -1,27 +1,30 @@
 package io.takhin.daemon.storage;
 
+import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.Records;
-import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.verify.PartitionDirectory;
+import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +44,7 @@ class StartAtSnapshotTest {
             "orders",
             List.of(0),
             3,
-            new TreeMap<>(Map.of("internal.segment.bytes", "900", "index.interval.bytes", "150")),
+            new TreeMap<>(Map.of("internal.segment.bytes", "900")),
             5,
             null);
     private static final PartitionId PARTITION = TOPIC.partition(0);
@@ -124,12 +127,11 @@ class StartAtSnapshotTest {
     void aLogThatNoSnapshotNamesIsNotTakenForDamagedWhenItIsCopiedAgain() throws IOException {
         // Given: the partition came to this node after the snapshot, which has only its topic
         try (var store = open(copy("unnamed"), Map.of(TOPIC.partition(1), 0L))) {
-            // Without the internal config, which would open the log at once.
-            var topic = TOPIC.withConfigs(Map.of());
-            assertEquals(Map.of(), store.place(topic, List.of(PARTITION)));
+
+            assertEquals(Map.of(), store.place(TOPIC, List.of(PARTITION)));
 
             // When
-            var log = store.reopen(topic, PARTITION);
+            var log = store.reopen(TOPIC, PARTITION, OffsetRange.EMPTY);
 
             // Then
             assertEquals(0, log.endOffset());
@@ -140,7 +142,15 @@ class StartAtSnapshotTest {
     void damageAfterTheEndOffsetIsIgnored() throws IOException {
         for (long end : states.subMap(9L, 21L).keySet()) {
             // Given: a power failure lost the contents of everything after the end offset, but not the size
-            var copy = copy("damaged-" + end);
+            var copy = killed.resolve("damaged-" + end);
+            try (var store = open(copy("live-" + end), Map.of(PARTITION, end))) {
+                for (var batch : batches) {
+                    if (batch.getLong(0) >= end) {
+                        log(store).appendCommitted(batch.duplicate());
+                    }
+                }
+                TestStore.copyDirectory(killed.resolve("live-" + end), copy);
+            }
             loseFrom(copy, end);
 
             // When
@@ -154,7 +164,7 @@ class StartAtSnapshotTest {
     }
 
     @Test
-    void aLogThatWasTruncatedSinceTheSnapshotIsRecoveredCompletely() throws IOException {
+    void aLogThatWasTruncatedSinceTheSnapshotIsReportedAndKeepsItsSyncedRecords() throws IOException {
         // Given: records before the end offset were written again and may not be on disk
         var copy = copy("truncated");
         long end = states.lastKey();
@@ -171,10 +181,13 @@ class StartAtSnapshotTest {
         loseFrom(killed.resolve("again"), states.higherKey(states.higherKey(0L)));
 
         // When
-        try (var store = open(killed.resolve("again"), Map.of(PARTITION, end))) {
+        try (var store = store(killed.resolve("again"))) {
+            var offsets = new OffsetRange(0, end);
+            var failures = store.openAll(List.of(TOPIC), Map.of(PARTITION, offsets), (_, _) -> {});
 
             // Then
-            assertEquals(states.higherKey(states.higherKey(0L)), log(store).endOffset());
+            assertInstanceOf(DamagedLogException.class, failures.get(PARTITION));
+            assertEquals(states.higherEntry(0L).getValue(), describe(store.reopen(TOPIC, PARTITION, offsets)));
         }
     }
 
@@ -184,8 +197,7 @@ class StartAtSnapshotTest {
         var compacted = TOPIC.withConfigs(new TreeMap<>(Map.of(
                 "cleanup.policy", "compact",
                 "min.cleanable.dirty.ratio", "0.01",
-                "internal.segment.bytes", "900",
-                "index.interval.bytes", "150")));
+                "internal.segment.bytes", "900")));
         var live = killed.resolve("compacted");
         batches.clear();
         try (var store = open(live, Map.of())) {
@@ -222,8 +234,9 @@ class StartAtSnapshotTest {
                 var log = log(store);
                 log.revertTo(40);
                 store.configure(compacted);
+                store.maintenance().inspectSome();
                 store.maintenance().compact();
-                var first = Records.valuesIn(Records.done(log.read(Records.readAt(0))));
+                var first = valuesFrom(log, 0);
                 assertEquals("29=v29", first.getFirst(), "all values around " + end + " are compacted again");
             }
         }
@@ -231,19 +244,21 @@ class StartAtSnapshotTest {
 
     /** Overwrites the last part of the log with zeros, beginning with the batch at an offset. */
     private void loseFrom(Path logs, long offset) throws IOException {
-        var files = PartitionDirectory.list(logs.resolve(TOPIC.id().toString()).resolve("orders-0"));
-        for (var segment : files.segments()) {
+        var partition = logs.resolve(TOPIC.id().toString()).resolve("orders-0");
+        for (var name : partition.toFile().list((_, file) -> file.endsWith(".log"))) {
+            var segment = partition.resolve(name);
             long from = 0;
             for (var batch : batches) {
-                if (batch.getLong(0) >= segment.baseOffset() && batch.getLong(0) < offset) {
+                if (batch.getLong(0) >= SegmentName.of(segment).orElseThrow().baseOffset()
+                        && batch.getLong(0) < offset) {
                     from += batch.limit();
                 }
             }
-            long bytes = segment.logBytes();
+            long bytes = Files.size(segment);
             if (from < bytes) {
                 Files.write(
-                        segment.log(),
-                        zeroAfter(Files.readAllBytes(segment.log()), (int) from),
+                        segment,
+                        zeroAfter(Files.readAllBytes(segment), (int) from),
                         StandardOpenOption.TRUNCATE_EXISTING);
             }
         }
@@ -259,23 +274,29 @@ class StartAtSnapshotTest {
         return copy;
     }
 
-    private static KafkaReplicaStore open(Path directory, Map<PartitionId, Long> endOffsets) throws IOException {
-        var store = new KafkaReplicaStore(
+    private static DiskLogStore open(Path directory, Map<PartitionId, Long> endOffsets) throws IOException {
+        var store = store(directory);
+        var offsets = new HashMap<PartitionId, OffsetRange>();
+        endOffsets.forEach((id, end) -> offsets.put(id, new OffsetRange(0, end)));
+        assertEquals(Map.of(), store.openAll(List.of(TOPIC), offsets, (_, _) -> {}));
+        return store;
+    }
+
+    private static DiskLogStore store(Path directory) {
+        return new DiskLogStore(
                 StorageOptions.in(directory),
                 new KafkaTopicConfigRules(Map.of()),
                 new KeptTable(),
                 _ -> 10_000,
-                new ManualTime());
-        assertEquals(
-                Map.of(), store.openAll(endOffsets.isEmpty() ? List.of() : List.of(TOPIC), endOffsets, (_, _) -> {}));
-        return store;
+                new ManualTime(),
+                TestStore.withoutPeriodicTasks());
     }
 
-    private static ReplicaLog log(KafkaReplicaStore store) {
+    private static ReplicaLog log(DiskLogStore store) {
         return store.replica(PARTITION).orElseThrow();
     }
 
-    private void append(KafkaReplicaStore store, int leaderEpoch, ByteBuffer batch) throws IOException {
+    private void append(DiskLogStore store, int leaderEpoch, ByteBuffer batch) throws IOException {
         var log = log(store);
         MemoryRecords.readableRecords(batch).batches().forEach(header -> {
             header.setLastOffset(log.endOffset() + header.lastOffset() - header.baseOffset());
@@ -292,16 +313,14 @@ class StartAtSnapshotTest {
         seen.add("from " + log.startOffset() + " to " + log.endOffset() + ", stable to " + log.lastStableOffset() + ", "
                 + log.sizeBytes() + " bytes");
         log.producers().stream()
-                .sorted(Comparator.comparingLong(ActiveProducer::producerId))
-                .forEach(producer -> seen.add(producer.toString()));
+                .filter(producer -> producer.txnStartOffset().isPresent())
+                .forEach(producer -> seen.add(producer.producerId() + " in epoch " + producer.epoch() + " from "
+                        + producer.txnStartOffset()));
         for (long next = log.startOffset(); next < log.highWatermark(); next++) {
             long offset = next;
             var read = Records.done(log.read(new ReadRequest(offset, 1, true, Isolation.READ_COMMITTED)));
-            // With fewer index entries, later transactions are listed as well.
-            var aborted = read.aborted().stream()
-                    .filter(transaction -> transaction.firstOffset() <= offset)
-                    .toList();
-            seen.add(offset + ": " + read.records().sizeBytes() + " " + aborted);
+
+            seen.add(offset + ": " + read.records().sizeBytes() + " " + read.aborted());
         }
         for (int round = -1; round <= ROUNDS; round++) {
             seen.add("time " + log.offsetAt(new OffsetQuery.AtTime(TIME_MS + 1000L * round + 4)));

@@ -1,7 +1,6 @@
 package io.takhin.daemon.storage;
 
 import io.takhin.common.file.DurableFiles;
-import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
@@ -17,23 +16,27 @@ import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.verify.PartitionDirectory;
-import io.takhin.daemon.storage.verify.SegmentFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -45,11 +48,12 @@ public final class TestStore implements AutoCloseable {
     final ManualTime time = new ManualTime();
     private final KafkaTopicConfigRules rules = new KafkaTopicConfigRules(Map.of());
     private final List<TopicState> topics = new ArrayList<>();
-    private KafkaReplicaStore store;
+    private DiskLogStore store;
 
     /** Take effect at the next start. */
     long decompressedBytesMax = 32 << 20;
 
+    int cleanerBufferBytes = 64 << 10;
     int openMax = 10_000;
 
     /** Keeps its entries over restarts, as a stored table does. */
@@ -60,25 +64,72 @@ public final class TestStore implements AutoCloseable {
         store = open(directory);
     }
 
-    private KafkaReplicaStore open(Path where) throws IOException {
-        // Tests run maintenance explicitly.
+    private DiskLogStore open(Path where) throws IOException {
+
         var usual = StorageOptions.in(where);
-        var hour = Duration.ofHours(1);
+
         var options = new StorageOptions(
                 where,
                 usual.openThreads(),
-                hour,
-                hour,
-                usual.maxTransactionTimeout(),
-                usual.cleanerBufferBytes(),
+                usual.checkpointInterval(),
+                usual.cleanerInterval(),
+                cleanerBufferBytes,
                 decompressedBytesMax,
-                usual.scrubBytesPerSecond());
-        var opened = new KafkaReplicaStore(options, rules, table, _ -> openMax, time);
+                usual.scrubBytesPerSecond(),
+                offsetsFile());
+        var opened = new DiskLogStore(options, rules, table, _ -> openMax, time, withoutPeriodicTasks());
         opened.open(topics, (done, total) -> {});
         return opened;
     }
 
-    KafkaReplicaStore store() {
+    /** Background threads for a store whose test runs the maintenance itself. */
+    static ScheduledExecutorService withoutPeriodicTasks() {
+        return new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
+                return super.scheduleWithFixedDelay(task, 1, 1, TimeUnit.DAYS);
+            }
+        };
+    }
+
+    Path offsetsFile() {
+        return directory.resolveSibling(directory.getFileName() + ".offsets");
+    }
+
+    /** Closes all logs that can rest. */
+    void restAll() {
+        store.openPartitions().stream()
+                .findAny()
+                .flatMap(store::find)
+                .ifPresent(slot -> slot.store().open().restAll());
+    }
+
+    /** The segment files of partition 0, in order. */
+    List<Path> segments(TopicState topic) throws IOException {
+        try (var files = Files.list(directory(topic))) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** The number of descriptors that this process has for files of the logs. Needs Linux. */
+    long openFiles() throws IOException {
+        var real = directory.toRealPath();
+        long count = 0;
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (var link : descriptors) {
+                try {
+                    count += Files.readSymbolicLink(link).startsWith(real) ? 1 : 0;
+                } catch (NoSuchFileException e) {
+                    // It was closed meanwhile.
+                }
+            }
+        }
+        return count;
+    }
+
+    DiskLogStore store() {
         return store;
     }
 
@@ -91,8 +142,12 @@ public final class TestStore implements AutoCloseable {
         return topic;
     }
 
-    PartitionLog log(TopicState topic) {
-        return store.log(topic.partition(0)).orElseThrow();
+    ReplicaLog log(TopicState topic) {
+        return log(topic, 0);
+    }
+
+    ReplicaLog log(TopicState topic, int partition) {
+        return store.replica(topic.partition(partition)).orElseThrow();
     }
 
     /** The directory of partition 0. */
@@ -100,18 +155,8 @@ public final class TestStore implements AutoCloseable {
         return directory.resolve(topic.id().toString()).resolve(topic.name() + "-0");
     }
 
-    List<SegmentFiles> segments(TopicState topic) throws IOException {
-        return PartitionDirectory.list(directory(topic)).segments();
-    }
-
     Path segment(TopicState topic, long baseOffset, String suffix) {
         return directory(topic).resolve("%020d%s".formatted(baseOffset, suffix));
-    }
-
-    /** Replaces the topic with the same id, for the next start. */
-    TopicState replace(TopicState topic) {
-        topics.replaceAll(it -> it.id().equals(topic.id()) ? topic : it);
-        return topic;
     }
 
     void forget(TopicState topic) {
@@ -136,7 +181,9 @@ public final class TestStore implements AutoCloseable {
     void crash() throws IOException {
         var copy = directory.resolveSibling(directory.getFileName() + ".crash");
         copyDirectory(directory, copy);
+        var offsets = Files.exists(offsetsFile()) ? Files.readAllBytes(offsetsFile()) : new byte[0];
         store.close();
+        Files.write(offsetsFile(), offsets);
         DurableFiles.deleteTree(directory);
         Files.move(copy, directory, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -200,14 +247,6 @@ public final class TestStore implements AutoCloseable {
         }
     }
 
-    /** Changes the last entry of a time index: a timestamp (8 bytes) and a relative offset (4 bytes). */
-    static void writeLargestTimestamp(Path timeIndex, long timestampMs) throws IOException {
-        try (var access = new RandomAccessFile(timeIndex.toFile(), "rw")) {
-            access.seek(access.length() - 12);
-            access.writeLong(timestampMs);
-        }
-    }
-
     @Override
     public void close() throws IOException {
         store.close();
@@ -238,6 +277,20 @@ public final class TestStore implements AutoCloseable {
         return MemoryRecords.withTransactionalRecords(
                         Compression.NONE, producerId, (short) 0, sequence, recordsOf(1_700_000_000_000L, value))
                 .buffer();
+    }
+
+    static ByteBuffer marker(long producerId, ControlRecordType type) {
+        return MemoryRecords.withEndTransactionMarker(
+                        1_700_000_000_000L, producerId, (short) 0, new EndTransactionMarker(type, 0))
+                .buffer();
+    }
+
+    /** Appends a batch at the end offset as a replica does, and returns it. */
+    static ByteBuffer commit(ReplicaLog log, int leaderEpoch, ByteBuffer batch) throws IOException {
+        log.appendCommitted(batch.putLong(0, log.endOffset())
+                .putInt(BatchFormat.LEADER_EPOCH, leaderEpoch)
+                .duplicate());
+        return batch;
     }
 
     public static SimpleRecord[] recordsOf(long timestampMs, String... values) {
@@ -293,18 +346,21 @@ public final class TestStore implements AutoCloseable {
                     next = record.offset() + 1;
                 }
             }
-            if (next == before) {
-                break;
-            }
+            // A batch without records ends a gap.
+            next = Math.max(next, before + 1);
         }
         return values;
     }
 
-    static List<Record> records(ReadResult result) throws IOException {
+    static ByteBuffer bytes(ReadResult result) throws IOException {
         var bytes = ByteBuffer.allocate(result.records().sizeBytes());
         result.records().read(bytes, 0);
+        return bytes.flip();
+    }
+
+    static List<Record> records(ReadResult result) throws IOException {
         var records = new ArrayList<Record>();
-        MemoryRecords.readableRecords(bytes.flip()).records().forEach(records::add);
+        MemoryRecords.readableRecords(bytes(result)).records().forEach(records::add);
         return records;
     }
 
@@ -312,10 +368,6 @@ public final class TestStore implements AutoCloseable {
         return value == null
                 ? "null"
                 : StandardCharsets.UTF_8.decode(value.duplicate()).toString();
-    }
-
-    static PartitionId partition(TopicState topic) {
-        return topic.partition(0);
     }
 
     /** Corrects the checksum of a modified batch. */

@@ -22,11 +22,6 @@ record AppliedHistory(
     }
 
     @Override
-    public void amend(Snapshot amended) throws IOException {
-        snapshotter.amend(amended);
-    }
-
-    @Override
     public long applied() {
         return state.last().index();
     }

@@ -67,12 +67,6 @@ public interface RaftGroupMachine {
         /** The newest snapshot on disk. */
         Optional<Snapshot> snapshot();
 
-        /**
-         * Replaces the content of the newest snapshot, durably on return. Does nothing if a newer one was written
-         * meanwhile.
-         */
-        void amend(Snapshot amended) throws IOException;
-
         /** The index of the last applied entry. */
         long applied();
 

@@ -157,6 +157,11 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         return state.last().index();
     }
 
+    /** See {@link AppliedState#exclusively}. */
+    public void betweenEntries(RaftGroupMachine.Step step) throws IOException {
+        state.exclusively(step);
+    }
+
     @Override
     public TermIndex getLastAppliedTermIndex() {
         return RatisForms.at(state.last());

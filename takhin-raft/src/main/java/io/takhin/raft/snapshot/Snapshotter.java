@@ -148,14 +148,6 @@ public final class Snapshotter {
         }
     }
 
-    /** Replaces the content of the newest snapshot, durably on return. Does nothing if there is a newer one. */
-    public synchronized void amend(Snapshot amended) throws IOException {
-        if (newest.filter(other -> other.at().equals(amended.at())).isPresent()) {
-            store.write(amended);
-            newest = Optional.of(amended);
-        }
-    }
-
     /** Writes on the calling thread. The snapshot is durable on return. Does nothing if there is a newer one. */
     public void writeNow(LogPosition at, RaftGroupMachine.Captured captured) throws IOException {
         captured.flush();

@@ -38,5 +38,16 @@ public final class ClusterVerify {
             @Doc("Whether it equals the leader's.") boolean same,
 
             @Doc("Where it differs or why it was not compared; empty if it is equal.")
-            String problem) {}
+            String problem) {
+
+        /** A replica with any number of problems, of which the first is shown. */
+        public static Replica of(int node, String hash, List<String> problems) {
+            var count = problems.size() > 1 ? problems.size() + " problems, first: " : "";
+            return new Replica(
+                    String.valueOf(node),
+                    hash,
+                    problems.isEmpty(),
+                    problems.isEmpty() ? "" : count + problems.getFirst());
+        }
+    }
 }

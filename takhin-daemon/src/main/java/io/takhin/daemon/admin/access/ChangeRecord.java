@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin.access;
 
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.group.ConsumerGroupDelete;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.TokenCreate;
@@ -100,6 +101,9 @@ public final class ChangeRecord {
     }
 
     private static List<String> resources(Record request) {
+        if (request instanceof ClusterRecoverPartition.Request recovery) {
+            return List.of(recovery.topic() + "-" + recovery.partition());
+        }
         var components = RecordShape.of(request.getClass()).components();
         if (components.isEmpty()) {
             return List.of("");

@@ -70,7 +70,11 @@ final class PartitionReader implements AutoCloseable {
     Optional<Batches> read(Cursor cursor) throws IOException, InterruptedException {
         var status = status(cursor);
         // The records may have been deleted meanwhile: retention doesn't wait for consumers.
-        cursor.advance(Math.min(status.startOffset(), cursor.endExclusive));
+        if (cursor.position() < status.startOffset()) {
+            long start = Call.value(partitions.checkStart(cursor.partition, status), Applied.NO)
+                    .startOffset();
+            cursor.advance(Math.min(start, cursor.endExclusive));
+        }
         if (cursor.done() || cursor.position() >= Offsets.end(status, isolation)) {
             return Optional.empty();
         }

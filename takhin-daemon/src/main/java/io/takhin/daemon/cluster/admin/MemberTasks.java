@@ -13,6 +13,7 @@ import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.membership.RemovalDetector;
+import io.takhin.daemon.cluster.membership.SoleReplicas;
 import io.takhin.daemon.cluster.membership.VoteDriver;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.MemberDriver;
@@ -102,7 +103,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.monitor =
                 new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
         this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);
-        this.mover = new MemberDriver(groups, monitor);
+        this.mover = new MemberDriver(groups, monitor, new SoleReplicas(peers));
         this.placement = new PlacementDriver(
                 groups,
                 monitor,
@@ -113,7 +114,7 @@ public final class MemberTasks implements TopicChanges.Placement {
                 options.tuning().replaceAfter(),
                 this::status);
         this.balancer = new LeaderBalancer(groups, monitor, metadata, ports.condition(), clock);
-        this.driver = new ChangeDriver(groups, monitor, metadata, clock);
+        this.driver = new ChangeDriver(groups, monitor, new SoleReplicas(peers), metadata, clock);
         this.votes = new VoteDriver(groups, monitor, () -> ports.self().get().rack());
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.member.ClusterVerify;
@@ -49,6 +50,7 @@ public final class RaftAdmin implements ClusterAdmin {
     private final LeaderRequests leaders;
     private final BalanceRequests balance;
     private final DataGroupRecovery recovery;
+    private final PartitionSalvage salvage;
     private final MemberViews views;
     private final Verification verification;
     private final ReplicaHashes hashes;
@@ -85,8 +87,10 @@ public final class RaftAdmin implements ClusterAdmin {
         this.balance =
                 new BalanceRequests(tasks.placement, metadata, options.tuning().copiedBytesPerSecond());
         this.recovery = new DataGroupRecovery(groups, monitor, metadata, tasks.placement, ids, peers, clock);
+        this.salvage = new PartitionSalvage(options.nodeId(), ids, metadata, locations, peers);
         this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status);
-        this.verification = new Verification(locations, peers);
+        this.verification =
+                new Verification(locations, peers, id -> groups.image().nameOf(id));
         this.snapshots = new SnapshotRequests(groups, locations, peers);
         this.hashes = new ReplicaHashes(groups);
     }
@@ -160,6 +164,11 @@ public final class RaftAdmin implements ClusterAdmin {
     @Override
     public ClusterRecoverGroup.Reply recover(ClusterRecoverGroup.Request request, Duration timeout) {
         return recovery.recover(request, refreshMembers(timeout));
+    }
+
+    @Override
+    public ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.Request request, Duration timeout) {
+        return salvage.run(request, refreshMembers(timeout));
     }
 
     @Override

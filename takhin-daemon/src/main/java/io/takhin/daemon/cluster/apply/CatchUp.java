@@ -12,6 +12,7 @@ import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.RecordSlice;
 import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +48,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
     /** Start offset reported for a partition that the source has dropped since the snapshot. */
     private static final long DROPPED = -1;
-    /** Start offset reported for a partition whose replica on the source is offline. */
+    /** Start offset reported for a partition whose replica on the source is offline or damaged. */
     private static final long OFFLINE = -2;
     /**
      * Start offset reported for a partition that the source no longer has, because it moved to another data group or
@@ -62,6 +63,16 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
         UnreachableException(IOException cause) {
             super(cause.getMessage(), cause);
+        }
+    }
+
+    /** Whether the source answers, whatever the condition of its replica. */
+    boolean isReachable() {
+        try {
+            var _ = sourceStart();
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 
@@ -114,6 +125,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             if (log.endOffset() < from) {
                 log.resetTo(from);
             }
+            // The copy may need the space.
+            log.trimTo(snapshotState.startOffset());
         }
         while (log.endOffset() < snapshotState.endOffset()) {
             copy(log, snapshotState.endOffset());
@@ -125,7 +138,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
      * The first offset to copy. Records that the source has deleted since the snapshot are not needed; later ones come
      * through the Raft log.
      */
-    private long firstOffset(PartitionState snapshotState) throws IOException {
+    long firstOffset(PartitionState snapshotState) throws IOException {
         long sourceStart = sourceStart();
         if (sourceStart == OFFLINE) {
             throw new IOException("the replica of partition " + partition + " to copy from is offline itself");
@@ -180,9 +193,23 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         return large.isPresent() ? rest(large.get(), from) : chunk.slice();
     }
 
-    /** Fetches the first valid batches that end after an offset from a replica that may be damaged; maybe none. */
-    ByteBuffer validRecords(long from) throws IOException {
-        return chunk(new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from), from)
+    /** The valid batches of a replica that may be damaged. */
+    ReplicaStore.Batches validRecords() {
+        return new ReplicaStore.Batches() {
+            @Override
+            public ByteBuffer from(long offset) throws IOException {
+                return validChunk(offset, false);
+            }
+
+            @Override
+            public ByteBuffer unverifiedFrom(long offset) throws IOException {
+                return validChunk(offset, true);
+            }
+        };
+    }
+
+    private ByteBuffer validChunk(long from, boolean unverified) throws IOException {
+        return chunk(new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from, unverified), from)
                 .slice();
     }
 
@@ -228,8 +255,12 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
                 return framed(LargeBatch.start(
                         read(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES))));
             }
-            if (query instanceof ReplicaQuery.ValidRecords(var id, var number, var offset)) {
-                return framed(replicas.store().validBatches(new PartitionId(id, number), offset, CHUNK_BYTES));
+            if (query instanceof ReplicaQuery.ValidRecords(var id, var number, var offset, var unverified)) {
+                var partition = new PartitionId(id, number);
+                return framed(
+                        unverified
+                                ? replicas.store().unverifiedBatches(partition, offset, CHUNK_BYTES)
+                                : replicas.store().validBatches(partition, offset, CHUNK_BYTES));
             }
             if (query instanceof ReplicaQuery.BatchPart(var id, var number, var offset, var position)) {
                 return LargeBatch.part(read(online(new PartitionId(id, number)), offset, 1), position);
@@ -239,12 +270,13 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
         private ReplicaLog online(PartitionId partition) throws IOException {
             return replicas.online(partition)
-                    .orElseThrow(
-                            () -> new IOException("partition " + partition + " is offline or not open on this node"));
+                    .filter(log -> log.damage().isEmpty())
+                    .orElseThrow(() -> new IOException(
+                            "partition " + partition + " is offline, damaged or not open on this node"));
         }
 
         private long start(PartitionId partition) {
-            return replicas.isOffline(partition)
+            return replicas.isOffline(partition) || replicas.damage(partition).isPresent()
                     ? OFFLINE
                     : replicas.online(partition)
                             .map(ReplicaLog::startOffset)

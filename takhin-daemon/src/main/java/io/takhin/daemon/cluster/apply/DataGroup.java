@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +37,6 @@ import java.util.stream.Stream;
  */
 public final class DataGroup implements ClusterMachine {
 
-    /** Maximum number of records of a partition that is recovered first. */
-    private static final int SMALL_RECORDS = 100_000;
-
     /** The sizes of entries that are applied from {@link #copy}. */
     private static final int COPY_BYTES_MIN = 16 << 10;
 
@@ -51,12 +47,11 @@ public final class DataGroup implements ClusterMachine {
     private final FaultHandler faults;
     private final ReplicaCopies copies;
     private final SnapshotInstaller installer;
+    private final ReplicaRepairs repairs;
     private final RecentWrites writes = new RecentWrites();
     private volatile DataGroupImage image;
     /** The image of the newest snapshot on disk. */
     private volatile DataGroupImage snapshotted;
-    /** The offline partitions whose logs were emptied to copy all records. Used by the thread that recovers. */
-    private final Set<PartitionId> emptied = new HashSet<>();
 
     /** How often it has taken over partitions, and how many of these handovers a snapshot with all records includes. */
     private final AtomicLong adoptions = new AtomicLong();
@@ -76,6 +71,7 @@ public final class DataGroup implements ClusterMachine {
         this.faults = faults;
         this.image = DataGroupImage.empty(group);
         this.snapshotted = image;
+        this.repairs = new ReplicaRepairs(this::image, replicas, copies, faults);
         this.installer = new SnapshotInstaller(this::image, next -> image = next, replicas, signals);
     }
 
@@ -173,8 +169,13 @@ public final class DataGroup implements ClusterMachine {
                 }
                 replicas.take(image.group(), adopt.partitions().stream());
                 replicas.place(image.group(), topic, image.partitionsOf(topic).toList());
-                adopt.partitions().forEach(id -> replicas.run(id, log -> LogEffects.adopt(log, image.partition(id))));
+                adopt.partitions().forEach(id -> replicas.run(id, this::restore));
                 adopt.partitions().forEach(signals::leadershipChanged);
+            }
+            case LogEffect.GiveUp(var id) -> {
+                if (owns(id)) {
+                    replicas.run(id, log -> LogEffects.refuseLost(log, image.partition(id)));
+                }
             }
             case LogEffect.Drop(var topic) -> {
                 replicas.drop(image.group(), topic);
@@ -192,6 +193,11 @@ public final class DataGroup implements ClusterMachine {
                 signals.fire(partition.partition());
             }
         }
+    }
+
+    private void restore(ReplicaLog log) throws IOException {
+        LogEffects.restore(log, image.partition(log.id()));
+        LogEffects.refuseLost(log, image.partition(log.id()));
     }
 
     private boolean owns(PartitionId id) {
@@ -236,6 +242,11 @@ public final class DataGroup implements ClusterMachine {
      */
     public boolean isDurable() {
         return isComplete() && snapshottedAdoptions.get() == adoptions.get();
+    }
+
+    /** Whether this node has read all its records for an occasion, and found them intact. Starts that. Thread-safe. */
+    boolean isVerified(long occasion) {
+        return repairs.isVerified(occasion);
     }
 
     /** The last entry with a handover that this process has applied, -1 for none. Thread-safe. */
@@ -290,24 +301,14 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public void load(long index, byte[] body) {
-        var snapshot = read(body);
-        load(snapshot.image(), snapshot.incomplete());
+        load(imageOf(body));
     }
 
-    /** Restores the image of a snapshot, with its {@link DataSnapshot#incomplete} partitions. The logs must be open. */
-    public void load(DataGroupImage loaded, Set<PartitionId> incomplete) {
+    /** Restores the image of a snapshot. The logs must be open; those that lack records go offline. */
+    public void load(DataGroupImage loaded) {
         image = loaded;
         snapshotted = image;
-        replicas.store()
-                .forEach(
-                        image.partitions().filter(this::owns).toList(),
-                        id -> replicas.run(id, log -> {
-                            if (incomplete.contains(id)
-                                    && log.endOffset() < image.partition(id).endOffset()) {
-                                throw new IOException("its records from offset " + log.endOffset() + " are missing");
-                            }
-                            LogEffects.restore(log, image.partition(id));
-                        }));
+        replicas.store().forEach(image.partitions().filter(this::owns).toList(), id -> replicas.run(id, this::restore));
     }
 
     @Override
@@ -324,32 +325,18 @@ public final class DataGroup implements ClusterMachine {
 
     @Override
     public void recover(History history) {
-        copies.run(() -> recoverOffline(history));
-    }
-
-    private void recoverOffline(History history) {
-        var offline = offline().stream().filter(id -> !replicas.isEnding(id)).toList();
-        emptied.retainAll(offline);
-        if (!offline.isEmpty()) {
-            // Small partitions come first, so that they don't wait for the copy of a large one.
-            var now = image;
-            var bySize = offline.stream().collect(Collectors.partitioningBy(id -> records(now, id) > SMALL_RECORDS));
-            for (var batch : List.of(bySize.get(false), bySize.get(true))) {
-                if (!batch.isEmpty()) {
-                    new ReplicaRecovery(this::image, replicas, copies, history, emptied, faults).run(batch);
-                }
-            }
-        }
-    }
-
-    private static long records(DataGroupImage image, PartitionId id) {
-        var state = image.partition(id);
-        return state.endOffset() - state.startOffset();
+        copies.run(() -> repairs.run(offline(), history));
     }
 
     @Override
     public byte[] answer(ByteBuffer json) throws IOException {
         var query = ReplicaQuery.read(json, RecordJson.Unknown.REFUSE);
+        if (query instanceof ReplicaQuery.Verified(var occasion)) {
+            return new byte[] {(byte) (isVerified(occasion) ? 1 : 0)};
+        }
+        if (query instanceof ReplicaQuery.Salvage salvage) {
+            return RecordJson.toBytes(repairs.poll(salvage));
+        }
         return query instanceof ReplicaQuery.TopicSizes
                 ? RecordJson.toBytes(new ReplicaQuery.Sizes(sizes()))
                 : new CatchUp.Responder(replicas).answer(query);

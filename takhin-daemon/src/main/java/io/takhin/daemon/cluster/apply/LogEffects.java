@@ -43,11 +43,11 @@ final class LogEffects {
     }
 
     /**
-     * Continues a log that another data group has written up to this state.
+     * Restores a log to the state of a snapshot, or to that in which another data group has handed it over.
      *
      * @throws IOException if the log ends before that state
      */
-    static void adopt(ReplicaLog log, PartitionState state) throws IOException {
+    static void restore(ReplicaLog log, PartitionState state) throws IOException {
         if (log.endOffset() < state.endOffset()) {
             throw new IOException("its records from offset " + log.endOffset() + " to " + state.endOffset()
                     + " are not on this node yet");
@@ -57,23 +57,12 @@ final class LogEffects {
     }
 
     /**
-     * Restores a log to an earlier state.
-     *
-     * @throws IOException if the log ends before that state
+     * Fails if a log has records that were given up, so that it goes offline until {@link ReplicaRepair} has removed
+     * them.
      */
-    static void restore(ReplicaLog log, PartitionState state) throws IOException {
-        if (log.restsAt(state.startOffset(), state.endOffset())) {
-            return;
+    static void refuseLost(ReplicaLog log, PartitionState state) throws IOException {
+        if (log.has(state.lost())) {
+            throw new IOException("it has records that takhin recover partition has given up, which are being removed");
         }
-        if (log.mayHaveGaps()) {
-            // Compaction may have removed the last records, so that the file ends earlier.
-            log.skipTo(state.endOffset());
-        }
-        if (log.endOffset() < state.endOffset()) {
-            throw new IOException("partition " + log.id() + " ends at " + log.endOffset()
-                    + ", but its records were on the disk up to " + state.endOffset());
-        }
-        log.revertTo(state.endOffset());
-        log.trimTo(state.startOffset());
     }
 }

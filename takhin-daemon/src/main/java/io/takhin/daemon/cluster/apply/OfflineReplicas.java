@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -23,14 +22,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class OfflineReplicas {
 
-    /** Ends the reason of a damaged replica until a repair has been tried. */
-    static final String REPLACED = "; another node's copy replaces it";
-
     private static final Logger LOG = LoggerFactory.getLogger(OfflineReplicas.class);
 
     private final ConcurrentMap<PartitionId, OfflineReplica> offline = new ConcurrentHashMap<>();
     private final AtomicLong failures = new AtomicLong();
-    private volatile BooleanSupplier replicated = () -> true;
+    private volatile Predicate<PartitionId> replicated = _ -> true;
     private volatile Consumer<PartitionId> changed = _ -> {};
 
     OfflineReplicas() {}
@@ -42,11 +38,7 @@ public final class OfflineReplicas {
 
     /** Takes a partition offline. */
     void fail(PartitionId partition, Exception cause) {
-        // Users must not remove records that other nodes have.
-        boolean repairs = cause instanceof DamagedLogException && isReplicated();
-        var failed = repairs
-                ? new OfflineReplica(partition, OfflineCause.DAMAGED, ((DamagedLogException) cause).problem())
-                : OfflineReplica.of(partition, cause);
+        var failed = OfflineReplica.of(partition, cause);
         var before = offline.put(partition, failed);
         if (before == null) {
             failures.incrementAndGet();
@@ -55,7 +47,7 @@ public final class OfflineReplicas {
             LOG.atError()
                     .addKeyValue("partition", partition)
                     .addKeyValue("reason", failed.reason())
-                    .setCause(repairs ? null : cause)
+                    .setCause(cause instanceof DamagedLogException ? null : cause)
                     .log("The partition's replica on this node is offline; recovery is retried every few seconds");
             changed.accept(partition);
         }
@@ -66,9 +58,9 @@ public final class OfflineReplicas {
      * ones. Returns whether it is repaired.
      */
     public boolean damaged(PartitionId partition, IOException damage) {
-        boolean repairs = isReplicated();
-        if (repairs) {
-            fail(partition, new DamagedLogException(damage.getMessage() + REPLACED, damage));
+        boolean repairs = isReplicated(partition);
+        if (repairs && !isDamaged(partition)) {
+            fail(partition, new DamagedLogException(String.valueOf(damage.getMessage()), damage));
         }
         return repairs;
     }
@@ -79,13 +71,13 @@ public final class OfflineReplicas {
         return failed != null && failed.cause() == OfflineCause.DAMAGED;
     }
 
-    /** Whether other nodes have the same partitions. */
-    boolean isReplicated() {
-        return replicated.getAsBoolean();
+    /** Whether another node is a voter of a partition's data group. */
+    boolean isReplicated(PartitionId partition) {
+        return replicated.test(partition);
     }
 
-    /** Sets whether other nodes have the same partitions; true unless set. */
-    public void replicatedIf(BooleanSupplier condition) {
+    /** Sets the test for {@link #isReplicated}, which must not block; true unless set. */
+    public void replicatedIf(Predicate<PartitionId> condition) {
         replicated = condition;
     }
 

@@ -1,10 +1,13 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.net.BandwidthLimit;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.log.NoRoomForCopyException;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 
 /**
  * The copies of one data group's records from other nodes: limits their bandwidth, counts them, and ends them before
@@ -15,11 +18,13 @@ public final class ReplicaCopies {
     static final String ENDED = "this node removes its replica";
 
     private final BandwidthLimit limit;
+    private final LongPredicate hasRoom;
     private final AtomicInteger running = new AtomicInteger();
     private final LongAdder bytes = new LongAdder();
     private volatile boolean ended;
 
-    ReplicaCopies(BandwidthLimit limit) {
+    ReplicaCopies(BandwidthLimit limit, LongPredicate hasRoom) {
+        this.hasRoom = hasRoom;
         this.limit = limit;
     }
 
@@ -42,13 +47,20 @@ public final class ReplicaCopies {
         }
     }
 
-    /** Wraps a peer so that the bytes of its replies are counted and throttled. */
+    /**
+     * Wraps a peer so that the bytes of its replies are counted and throttled. Its requests may throw
+     * {@link NoRoomForCopyException}.
+     */
     RaftGroupMachine.Source from(RaftGroupMachine.Source peer) {
         return query -> {
             if (ended) {
                 throw new IOException(ENDED);
             }
             var answer = peer.query(query);
+            // Shorter replies have no records.
+            if (answer.length >= BatchFormat.RECORDS && !hasRoom.test(answer.length)) {
+                throw new NoRoomForCopyException();
+            }
             bytes.add(answer.length);
             try {
                 limit.await(answer.length);

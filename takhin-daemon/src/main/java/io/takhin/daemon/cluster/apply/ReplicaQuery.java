@@ -1,7 +1,10 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.port.log.LogDigest;
+import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerMessage;
 import java.io.IOException;
@@ -36,6 +39,8 @@ public sealed interface ReplicaQuery {
                     BatchPart _,
                     Records _,
                     ValidRecords _,
+                    Salvage _,
+                    Verified _,
                     StartOffset _,
                     Join _,
                     Extents _,
@@ -70,10 +75,28 @@ public sealed interface ReplicaQuery {
      */
     record Records(TopicId id, int partition, long offset, int bytesMax) implements ReplicaQuery {}
 
-    /** Requests the first valid batches that end after an offset, from the files of a replica that may be offline. */
-    record ValidRecords(TopicId id, int partition, long offset) implements ReplicaQuery {}
+    /**
+     * Requests the first valid batches that end after an offset, from the files of a replica that may be offline. With
+     * {@code unverified}, their own CRC suffices.
+     */
+    record ValidRecords(TopicId id, int partition, long offset, boolean unverified) implements ReplicaQuery {}
 
-    /** Requests the start offset of a partition. */
+    /**
+     * Requests a {@link SalvageResult}. The sender repeats it while that is pending.
+     *
+     * @param requestId distinguishes a new request from a repetition
+     * @param accepted what a salvage may lose; null to only examine the replica
+     */
+    record Salvage(
+            TopicId id,
+            int partition,
+            long requestId,
+            @Nullable LogLoss accepted) implements ReplicaQuery {}
+
+    /** Requests one byte: 1 if the replica has read all its records for an occasion, and found them intact. */
+    record Verified(long occasion) implements ReplicaQuery {}
+
+    /** Requests the start offset of a partition, as 8 bytes; it is negative unless the replica is online and intact. */
     record StartOffset(TopicId id, int partition) implements ReplicaQuery {}
 
     /** Requests the node's status, which includes its view of the cluster. */
@@ -160,6 +183,36 @@ public sealed interface ReplicaQuery {
     /** The size of each topic's partitions in a data group, in bytes, by the topic's name. */
     record Sizes(Map<String, Long> bytes) {}
 
-    /** An offset range of a partition. */
-    record Extent(TopicId id, int partition, long startOffset, long endOffset) {}
+    /** A {@link LogDigest.Range} of a partition. */
+    record Extent(
+            TopicId id,
+            int partition,
+            long startOffset,
+            long endOffset,
+            @Nullable Long exactOffset,
+            @Nullable Long stableOffset) {
+
+        /** Omits the usual values, because a message has all partitions of a data group. */
+        public static Extent of(PartitionId id, LogDigest.Range range) {
+            return new Extent(
+                    id.topicId(),
+                    id.partition(),
+                    range.startOffset(),
+                    range.endOffset(),
+                    range.exactOffset() == range.startOffset() ? null : range.exactOffset(),
+                    range.stableOffset() == range.endOffset() ? null : range.stableOffset());
+        }
+
+        public PartitionId partitionId() {
+            return new PartitionId(id, partition);
+        }
+
+        public LogDigest.Range range() {
+            return new LogDigest.Range(
+                    startOffset,
+                    exactOffset == null ? startOffset : exactOffset,
+                    stableOffset == null ? endOffset : stableOffset,
+                    endOffset);
+        }
+    }
 }

@@ -4,7 +4,6 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.LogEffect;
-import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.raft.LogPosition;
@@ -17,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +33,7 @@ final class ReplicaRecovery {
 
     private final Supplier<DataGroupImage> newest;
     private final Replicas replicas;
-    private final ReplicaRepair repair;
+    private final Function<PartitionId, ReplicaRepair> repairs;
     private final RaftGroupMachine.History history;
 
     private final Map<PartitionId, ReplicaLog> logs = new HashMap<>();
@@ -45,18 +45,13 @@ final class ReplicaRecovery {
     private long index = -1;
     private final EntryParts parts = new EntryParts();
 
-    /**
-     * An attempt for a group whose newest image is {@code newest}. Adds to {@code emptied} the partitions whose logs it
-     * empties; the next attempt resumes their copies.
-     */
+    /** An attempt for a group whose newest image is {@code newest}. */
     ReplicaRecovery(
             Supplier<DataGroupImage> newest,
             Replicas replicas,
-            ReplicaCopies copies,
             RaftGroupMachine.History history,
-            Set<PartitionId> emptied,
-            FaultHandler faults) {
-        this.repair = new ReplicaRepair(newest, replicas, copies, history, emptied, faults);
+            Function<PartitionId, ReplicaRepair> repairs) {
+        this.repairs = repairs;
         this.newest = newest;
         this.replicas = replicas;
 
@@ -110,7 +105,10 @@ final class ReplicaRecovery {
             unopened.remove(partition);
             newest.get().topic(partition.topicId()).ifPresent(placed -> {
                 try {
-                    logs.put(partition, repair.restore(placed.topic(), partition, image.partition(partition)));
+                    logs.put(
+                            partition,
+                            repairs.apply(partition)
+                                    .restore(placed.topic(), image.partition(partition), history.peers()));
                 } catch (IOException | RuntimeException e) {
                     fail(partition, e);
                 }
@@ -144,12 +142,12 @@ final class ReplicaRecovery {
                             .forEach(id -> write(id, log -> LogEffects.place(log, image.partition(id))));
                 case LogEffect.Adopt adopt ->
                     adopt.partitions()
-                            .forEach(id -> write(id, log -> {
-                                if (log.endOffset() < image.partition(id).endOffset()) {
-                                    repair.copy(adopt.topic(), log, image.partition(id));
-                                }
-                                LogEffects.adopt(log, image.partition(id));
-                            }));
+                            .forEach(id -> write(
+                                    id,
+                                    log -> repairs.apply(id)
+                                            .align(adopt.topic(), log, image.partition(id), history.peers())));
+                case LogEffect.GiveUp(var id) ->
+                    write(id, log -> repairs.apply(id).removeLost(log, image.partition(id), history.peers()));
                 case LogEffect.Drop drop -> {
                     // The log is deleted when the group's next snapshot is written.
                 }
@@ -177,7 +175,7 @@ final class ReplicaRecovery {
             boolean same = now.has(partition) == image.has(partition)
                     && now.partition(partition).equals(image.partition(partition));
             if (same) {
-                replicas.offline().recovered(partition);
+                repairs.apply(partition).finish();
             }
             return same;
         });

@@ -3,100 +3,253 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the files of an offline replica to a state of its partition, with records of other members. Damaged batches
- * are replaced, and missing ones are copied. If no member has a usable replica, the failure tells the operator how to
- * request a salvage, which may lose records. The survivor of a data group that an operator has given up salvages its
- * logs without a request. Blocks the caller.
- *
- * @param emptied the partitions whose logs were emptied; a later attempt resumes their copies
- * @param newest the newest image of the data group
+ * Brings the files of one offline replica to a state of its partition, in as many attempts as that takes. Damaged
+ * batches are replaced by those of another member, and missing ones are copied. The only replica of a partition
+ * continues with its damage if it can. Otherwise the failure names the command for a salvage, which may lose records.
+ * The survivor of a data group that an operator has given up salvages its logs without that command. Blocks the caller;
+ * not thread-safe.
  */
-record ReplicaRepair(
-        Supplier<DataGroupImage> newest,
-        Replicas replicas,
-        ReplicaCopies copies,
-        RaftGroupMachine.History history,
-        Set<PartitionId> emptied,
-        FaultHandler faults) {
-    private static final String NO_COPY = "; no other node can provide the records now";
+final class ReplicaRepair {
 
-    /** Reopens a log, with exactly the records of a state. */
-    ReplicaLog restore(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
-        boolean damaged =
-                replicas.offline().isDamaged(partition) && replicas.offline().isReplicated();
-        // Without records in this state, the Raft log has all of them, and a salvage loses nothing.
-        if (replicas.store().isSalvageRequested(topic, partition) || (damaged && state.endOffset() == 0)) {
-            return salvage(topic, partition, state);
-        }
-        try {
-            var repaired = damaged ? Optional.of(repair(topic, partition, state)) : Optional.<String>empty();
-            var log = replicas.reopen(topic, partition);
-            if (log.endOffset() < state.endOffset()) {
-                copy(topic, log, state);
+    private final PartitionId partition;
+    private final Supplier<DataGroupImage> newest;
+    private final Replicas replicas;
+    private final ReplicaCopies copies;
+    private final FaultHandler faults;
+
+    /** Whether the log was emptied to copy all records; a later attempt resumes that copy. */
+    private boolean emptied;
+
+    /** How damage was removed, which is reported when the replica is online again; null if none was. */
+    private @Nullable String repaired;
+
+    /** The state that the last attempt had to reach; null before the first one. */
+    private @Nullable PartitionState target;
+
+    /** What an operator allows the present attempt to lose; null without a request. */
+    private @Nullable LogLoss accepted;
+
+    private LogLoss lost = LogLoss.NONE;
+
+    /** A repair in the data group whose newest image is {@code newest}. */
+    ReplicaRepair(
+            PartitionId partition,
+            Supplier<DataGroupImage> newest,
+            Replicas replicas,
+            ReplicaCopies copies,
+            FaultHandler faults) {
+        this.partition = partition;
+        this.newest = newest;
+        this.replicas = replicas;
+        this.copies = copies;
+        this.faults = faults;
+    }
+
+    /** Reopens the log, with exactly the records of a state. */
+    ReplicaLog restore(TopicState topic, PartitionState state, List<RaftGroupMachine.Source> peers) throws IOException {
+        target = state;
+        var damage = replicas.offline()
+                .problem(partition)
+                .filter(_ -> replicas.offline().isDamaged(partition))
+                .or(() -> replicas.damage(partition));
+        if (damage.isPresent()) {
+            if (needed(state).isEmpty()) {
+                // The Raft log has all records that are left.
+                salvage(topic, state, List.of());
             } else {
-                LogEffects.restore(log, state);
+                try {
+                    repair(topic, state, peers, damage.get());
+                } catch (DamagedLogException e) {
+                    if (!mayLose()) {
+                        return withDamage(topic, state, e);
+                    }
+                    salvage(topic, state, peers);
+                }
             }
-            repaired.ifPresent(how -> faults.replicaRepaired(name(topic, partition), how));
-            return log;
-        } catch (IOException e) {
-            if (replicas.isLossAccepted(partition)) {
-                return salvage(topic, partition, state);
+        }
+        var log = replicas.reopen(topic, partition, state);
+        align(topic, log, state, peers);
+        return log;
+    }
+
+    /** Truncates the open log to a state, or copies the records that it lacks. */
+    void align(TopicState topic, ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers)
+            throws IOException {
+        target = state;
+        if (log.endOffset() < state.endOffset()) {
+            try {
+                copy(topic, log, state, peers);
+            } catch (IOException e) {
+                if (!mayLose()) {
+                    throw e;
+                }
+                salvage(topic, state, peers);
             }
-            throw e;
+            // The Raft log does not have these records, and the other member may leave.
+            log.flush();
+        }
+        LogEffects.restore(log, state);
+        removeLost(log, state, peers);
+    }
+
+    /** Removes the records that a state has given up. The only replica keeps them while it waits for its salvage. */
+    void removeLost(ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers) throws IOException {
+        var placed = newest.get().topic(partition.topicId());
+        if (placed.isPresent()
+                && log.has(state.lost())
+                && log.isCompacted()
+                && replicas.offline().isReplicated(partition)
+                && !mayLose()) {
+            // Older records of those keys are the newest ones again, and each replica has compacted others of them.
+            emptied = false;
+            copy(placed.get().topic(), log, state, peers);
+            log.flush();
+        }
+        if (log.has(state.lost())) {
+            try {
+                replicas.store().giveUp(partition, state.lost());
+            } catch (DamagedLogException e) {
+                if (replicas.offline().isReplicated(partition)) {
+                    throw e;
+                }
+            }
         }
     }
 
-    private ReplicaLog salvage(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
-        var others = history.peers().stream()
-                .<ReplicaStore.Batches>map(peer -> new CatchUp(copies.from(peer), partition)::validRecords)
+    /** Puts the replica online after it has caught up, unless it has damage that another node can repair. */
+    void finish() {
+        var damage = replicas.damage(partition).filter(_ -> replicas.offline().isReplicated(partition));
+        if (damage.isPresent()) {
+            replicas.offline().fail(partition, new DamagedLogException(damage.get()));
+            return;
+        }
+        var how = repaired;
+        if (how != null) {
+            newest.get()
+                    .topic(partition.topicId())
+                    .ifPresent(
+                            placed -> faults.replicaRepaired(placed.topic().name() + "-" + partition.partition(), how));
+        }
+        repaired = null;
+        emptied = false;
+        target = null;
+        replicas.offline().recovered(partition);
+    }
+
+    /** What a salvage would lose. The records after the snapshot are safe in the Raft log. */
+    LogLoss preview(TopicState topic, RaftGroupMachine.History history) throws IOException {
+        var state = Optional.ofNullable(target)
+                .or(() -> history.snapshot()
+                        .map(snapshot -> DataGroup.imageOf(snapshot.body()).partition(partition)))
+                .orElse(PartitionState.EMPTY);
+        return replicas.store().salvage(topic, partition, needed(state), validBatches(history.peers()), true);
+    }
+
+    /** Runs an attempt that salvages the log if it must, within a loss. Returns what it has lost. */
+    LogLoss accepting(LogLoss loss, Runnable attempt) {
+        accepted = loss;
+        lost = LogLoss.NONE;
+        try {
+            attempt.run();
+            return lost;
+        } finally {
+            accepted = null;
+        }
+    }
+
+    /** The offsets of a state that have not been trimmed since. */
+    private OffsetRange needed(PartitionState state) {
+        return new OffsetRange(
+                Math.clamp(newest.get().partition(partition).startOffset(), state.startOffset(), state.endOffset()),
+                state.endOffset());
+    }
+
+    private boolean mayLose() {
+        return accepted != null || replicas.isLossAccepted(partition);
+    }
+
+    /**
+     * Reopens the only replica of a partition as it is, if it reaches the end of a state; throws the damage otherwise.
+     */
+    private ReplicaLog withDamage(TopicState topic, PartitionState state, DamagedLogException damage)
+            throws IOException {
+        if (!replicas.offline().isReplicated(partition)) {
+            try {
+                var log = replicas.reopen(topic, partition, state);
+                LogEffects.restore(log, state);
+                return log;
+            } catch (IOException e) {
+                damage.addSuppressed(e);
+            }
+        }
+        throw damage;
+    }
+
+    private void salvage(TopicState topic, PartitionState state, List<RaftGroupMachine.Source> peers)
+            throws IOException {
+        var limit = accepted;
+        lost = replicas.store()
+                .salvage(
+                        topic,
+                        partition,
+                        needed(state),
+                        validBatches(peers),
+                        false,
+                        loss -> limit == null || loss.isWithin(limit));
+        repaired = lost.lostOffsets() == 0
+                ? "no record is lost"
+                : "offsets without a valid copy, whose records are lost: " + lost.lostOffsets();
+    }
+
+    private List<ReplicaStore.Batches> validBatches(List<RaftGroupMachine.Source> peers) {
+        return peers.stream()
+                .map(this::source)
+                .filter(CatchUp::isReachable)
+                .map(CatchUp::validRecords)
                 .toList();
-        long lost = replicas.store().salvage(topic, partition, state, others);
-        faults.replicaRepaired(
-                name(topic, partition),
-                lost == 0 ? "no record is lost" : "offsets without a valid copy, whose records are lost: " + lost);
-        var log = replicas.reopen(topic, partition);
-        log.skipTo(state.endOffset());
-        LogEffects.restore(log, state);
-        return log;
+    }
+
+    private CatchUp source(RaftGroupMachine.Source peer) {
+        return new CatchUp(copies.from(peer), partition);
     }
 
     /**
      * Replaces damaged batches by those of another member. The log is deleted only after all of its records have been
-     * read from that member. Returns what the operator is told once the log is complete.
+     * read from that member.
      */
-    private String repair(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
-        var problem = replicas.offline()
-                .problem(partition)
-                .orElse("its log is damaged")
-                .replace(OfflineReplicas.REPLACED, "")
-                .replace(advice(topic, partition), "");
-        var failure = new DamagedLogException(problem + advice(topic, partition));
-        for (var peer : history.peers()) {
+    private void repair(TopicState topic, PartitionState state, List<RaftGroupMachine.Source> peers, String problem)
+            throws DamagedLogException {
+        var failure = new DamagedLogException(problem.replace(advice(topic), "") + advice(topic));
+        for (var peer : peers) {
             try {
-                var source = new CatchUp(copies.from(peer), partition);
+                var source = source(peer);
                 source.requirePresent();
-                markIncomplete(partition);
-                var replaced = replicas.store().repair(topic, partition, state, source::records);
+                var offsets = new OffsetRange(source.firstOffset(state), state.endOffset());
+                var replaced = replicas.store().repair(topic, partition, offsets, source::records);
                 if (replaced.isEmpty()) {
                     source.requireReadable(state);
                     replicas.store().empty(topic, partition);
-                    emptied.add(partition);
+                    emptied = true;
                 }
-                return replaced.isEmpty()
-                        ? "copied from another node: all records"
+                repaired = replaced.orElse(0) == 0
+                        ? "missing records were copied from another node"
                         : "record batches copied from another node: " + replaced.getAsInt();
+                return;
             } catch (IOException e) {
                 failure.addSuppressed(e);
             }
@@ -108,26 +261,30 @@ record ReplicaRepair(
      * Copies records that the Raft log does not have from another member. A compacted partition is copied completely,
      * because the other replicas may have removed tombstones that this log has never seen.
      */
-    void copy(TopicState topic, ReplicaLog log, PartitionState state) throws IOException {
-        var failure = new IOException("its records from offset " + log.endOffset() + " to " + state.endOffset()
-                + " are missing" + advice(topic, log.id()));
-        for (var peer : history.peers()) {
+    private void copy(TopicState topic, ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers)
+            throws IOException {
+        if (needed(state).isEmpty()) {
+            log.resetTo(state.endOffset());
+            return;
+        }
+        var failure = new IOException((log.endOffset() < state.endOffset()
+                        ? "its records from offset " + log.endOffset() + " to " + state.endOffset() + " are missing"
+                        : "it has to be copied again after a salvage")
+                + advice(topic));
+        for (var peer : peers) {
             try {
-                var source = new CatchUp(copies.from(peer), log.id());
-                if (newest.get().has(log.id())) {
+                var source = source(peer);
+                if (newest.get().has(partition)) {
                     source.requirePresent();
                 }
-                if (log.mayHaveGaps() && !emptied.contains(log.id())) {
+                if (log.mayHaveGaps() && !emptied) {
                     if (log.sizeBytes() > 0) {
                         source.requireReadable(state);
                     }
-                    markIncomplete(log.id());
                     source.empty(log, state);
-                    emptied.add(log.id());
+                    emptied = true;
                 }
                 source.run(log, state);
-                // The Raft log does not have these records, and the other member may leave.
-                log.flush();
                 return;
             } catch (IOException e) {
                 failure.addSuppressed(e);
@@ -136,20 +293,8 @@ record ReplicaRepair(
         throw failure;
     }
 
-    private void markIncomplete(PartitionId partition) throws IOException {
-        replicas.incomplete().mark(partition, newest.get().group(), history);
-    }
-
-    private String advice(TopicState topic, PartitionId partition) {
-        return NO_COPY
-                + replicas.store()
-                        .salvageRequest(topic, partition)
-                        .map(file -> ". If no intact replica returns, create the empty file " + file
-                                + " on this node to continue with the records that are valid in any replica")
-                        .orElse("");
-    }
-
-    private static String name(TopicState topic, PartitionId partition) {
-        return topic.name() + "-" + partition.partition();
+    private String advice(TopicState topic) {
+        return "; no other node can provide the records now. If no intact replica returns, see what would be lost"
+                + " without it: takhin recover partition " + topic.name() + " " + partition.partition() + " --dry-run";
     }
 }

@@ -5,6 +5,9 @@ import io.takhin.common.model.TopicId;
 import io.takhin.common.net.BandwidthLimit;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -12,6 +15,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -44,7 +49,6 @@ public final class Replicas {
     private final ConcurrentMap<PartitionId, Integer> owners = new ConcurrentHashMap<>();
 
     private final OfflineReplicas offline = new OfflineReplicas();
-    private final IncompleteLogs incomplete = new IncompleteLogs();
     /** Topics that the metadata log deletes, as found at startup. */
     private DeletedTopics deleted = DeletedTopics.NONE;
     /**
@@ -59,17 +63,21 @@ public final class Replicas {
     /** Limits the total bandwidth of all copies from other nodes. */
     private final BandwidthLimit copies;
 
+    private final LongPredicate hasRoom;
+
     /** Uses a store that is not open yet. */
     public Replicas(ReplicaStore store) {
-        this(store, () -> 0);
+        this(store, () -> 0, _ -> true);
     }
 
     /**
      * The same with a limit on copies from other nodes.
      *
      * @param copiedBytesPerSecond 0 for none
+     * @param hasRoom whether the disk has room for this many copied bytes
      */
-    public Replicas(ReplicaStore store, LongSupplier copiedBytesPerSecond) {
+    public Replicas(ReplicaStore store, LongSupplier copiedBytesPerSecond, LongPredicate hasRoom) {
+        this.hasRoom = hasRoom;
         this.copies = new BandwidthLimit(copiedBytesPerSecond, new CountDownLatch(1));
         this.store = store;
         store.onDamage(offline::damaged);
@@ -120,7 +128,7 @@ public final class Replicas {
 
     /** Creates the accounting of copies for another data group, within this node's bandwidth limit. */
     ReplicaCopies copies() {
-        return new ReplicaCopies(copies);
+        return new ReplicaCopies(copies, hasRoom);
     }
 
     /** An operation on a log. */
@@ -134,17 +142,27 @@ public final class Replicas {
         deleted = topics;
     }
 
-    /** Opens the logs of all groups' topics. Each is then reverted to the image of the newest group that has it. */
-    public synchronized void open(Collection<DataGroupImage> groups, LogStore.Progress progress) throws IOException {
+    /**
+     * Opens the logs of all groups' topics. Each is then reverted to the image of the newest group that has it. A log
+     * that ends earlier is damaged, unless it is incomplete, or released and so left to a newer group.
+     *
+     * @param incomplete the {@link DataSnapshot#incomplete} partitions of the groups' snapshots, by the group's number
+     */
+    public synchronized void open(
+            Collection<DataGroupImage> groups, Map<Integer, Set<PartitionId>> incomplete, LogStore.Progress progress)
+            throws IOException {
+        var mayBeShort = new LinkedHashMap<PartitionId, OffsetRange>();
         var newest = new HashMap<TopicId, DataGroupImage.Placed>();
-        var endOffsets = new HashMap<PartitionId, Long>();
+        var offsets = new HashMap<PartitionId, OffsetRange>();
         // Also those that it has released: an older snapshot of the group before it would otherwise truncate the log,
         // and nobody would write these records again.
         groups.forEach(group -> take(group.group(), group.partitions()));
         for (var group : groups) {
-            group.partitions()
-                    .filter(id -> owns(group.group(), id))
-                    .forEach(id -> endOffsets.put(id, group.partition(id).endOffset()));
+            var lacking = incomplete.getOrDefault(group.group(), Set.of());
+            group.partitions().filter(id -> owns(group.group(), id)).forEach(id -> {
+                var state = group.partition(id);
+                (state.released() || lacking.contains(id) ? mayBeShort : offsets).put(id, OffsetRange.of(state));
+            });
             for (var placed : group.topics()) {
                 hold(placed.topic().id(), group.group());
                 expectEnd(placed.topic().id(), placed.metadataIndex());
@@ -152,8 +170,18 @@ public final class Replicas {
             }
         }
         newest.keySet().removeAll(ending);
-        store.openAll(newest.values().stream().map(DataGroupImage.Placed::topic).toList(), endOffsets, progress)
+        store.openAll(newest.values().stream().map(DataGroupImage.Placed::topic).toList(), offsets, progress)
                 .forEach(offline::fail);
+        mayBeShort.forEach((id, expected) -> {
+            var placed = newest.get(id.topicId());
+            try {
+                if (placed != null) {
+                    var _ = store.reopen(placed.topic(), id, expected);
+                }
+            } catch (IOException | RuntimeException e) {
+                offline.fail(id, e);
+            }
+        });
     }
 
     /** Notes that a data group has a topic, which it learnt of at an index of the metadata. */
@@ -214,7 +242,7 @@ public final class Replicas {
     public synchronized void leave(DataGroupImage group, Predicate<PartitionId> needed) throws IOException {
         delete(group.group(), deletable(group.group()));
         dropped.remove(group.group());
-        incomplete.remove(group.group());
+
         for (var placed : group.topics()) {
             var topic = placed.topic();
             var groups = holders.getOrDefault(topic.id(), new HashSet<>());
@@ -274,8 +302,8 @@ public final class Replicas {
     }
 
     /** Reopens the log of an offline partition. */
-    synchronized ReplicaLog reopen(TopicState topic, PartitionId partition) throws IOException {
-        return store.reopen(topic, partition);
+    synchronized ReplicaLog reopen(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
+        return store.reopen(topic, partition, OffsetRange.of(state));
     }
 
     /** Whether every partition of this node has a log that is online. Thread-safe. */
@@ -310,14 +338,14 @@ public final class Replicas {
                 .orElseThrow(() -> new IllegalStateException("no log for the open partition " + partition));
     }
 
+    /** The known damage of a partition's log, online or not. Thread-safe. */
+    Optional<String> damage(PartitionId partition) {
+        return store.replica(partition).flatMap(ReplicaLog::damage);
+    }
+
     /** The logs that have failed. */
     public OfflineReplicas offline() {
         return offline;
-    }
-
-    /** Marks logs that are being copied. */
-    public IncompleteLogs incomplete() {
-        return incomplete;
     }
 
     /** The underlying store. */

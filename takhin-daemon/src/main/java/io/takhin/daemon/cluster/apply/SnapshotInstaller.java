@@ -105,6 +105,7 @@ final class SnapshotInstaller {
         }
         try {
             new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
+            LogEffects.refuseLost(replicas.log(id), target.partition(id));
         } catch (CatchUp.UnreachableException e) {
             throw e;
         } catch (IOException | RuntimeException e) {

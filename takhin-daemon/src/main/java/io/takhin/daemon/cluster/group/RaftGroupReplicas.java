@@ -25,9 +25,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The replicas of all Raft groups on this node, and the partition logs that they share. */
@@ -56,7 +56,8 @@ public final class RaftGroupReplicas {
                         .image()
                         .control()
                         .number(options.nodeId(), ClusterControl.COPY_THROTTLE)
-                        .orElse(options.tuning().copiedBytesPerSecond()));
+                        .orElse(options.tuning().copiedBytesPerSecond()),
+                ports.space()::hasRoomFor);
         replicas.offline().onChange(signals::leadershipChanged);
         this.metadataLog = RaftFiles.log(NodeVolumes.raft(options.directory()), ids.metadata());
         this.metadata = group(
@@ -66,17 +67,14 @@ public final class RaftGroupReplicas {
                 ids,
                 environment,
                 events);
-        this.factory = number -> {
-            var replica = group(
-                    ids.data(number),
-                    new DataGroup(number, replicas, signals, ports.faults()),
-                    options,
-                    ids,
-                    environment,
-                    events);
-            replicas.incomplete().add(number, replica.snapshotter());
-            return replica;
-        };
+        this.factory = number -> group(
+                ids.data(number),
+                new DataGroup(number, replicas, signals, ports.faults()),
+                options,
+                ids,
+                environment,
+                events);
+
         this.data = ids.data().stream().map(id -> factory.apply(ids.number(id))).toList();
     }
 
@@ -128,9 +126,11 @@ public final class RaftGroupReplicas {
         replicas.expect(DeletedTopics.of(metadata.machine().newest(), later));
         var images = new LinkedHashMap<DataGroup, DataGroupImage>();
         snapshots.forEach((group, snapshot) -> images.put(group, snapshot.image()));
-        replicas.open(images.values(), progress);
-        snapshots.forEach(
-                (group, snapshot) -> group.load(Objects.requireNonNull(images.get(group)), snapshot.incomplete()));
+        replicas.open(
+                images.values(),
+                snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
+                progress);
+        images.forEach(DataGroup::load);
     }
 
     RaftGroupReplica<MetadataGroup> metadata() {

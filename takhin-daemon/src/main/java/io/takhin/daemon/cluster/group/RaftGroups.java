@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.group;
 
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
@@ -19,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -86,11 +88,22 @@ public final class RaftGroups {
         this.signals = replicas.signals();
         this.replicas.movesIf(
                 topic -> image().control().isPlaced() && image().topic(topic).isPresent());
+        this.replicas.offline().replicatedIf(this::isReplicated);
         this.replicas.lossAcceptedIf(id -> image().topic(id.topicId())
                 .filter(topic -> id.partition() < topic.partitionCount())
                 .flatMap(topic -> image().control().placed(topic.groups().get(id.partition())))
                 .filter(placement -> placement.isGivenUp() && placement.has(node.nodeId()))
                 .isPresent());
+    }
+
+    /** Whether this node is not the only voter of a partition's newest data group; true while that is unknown. */
+    private boolean isReplicated(PartitionId id) {
+        return data.descendingMap().values().stream()
+                .filter(group -> group.machine().image().has(id))
+                .findFirst()
+                .filter(group -> group.isOpen()
+                        && group.voters().stream().map(RaftMember::id).toList().equals(List.of(node.nodeId())))
+                .isEmpty();
     }
 
     /** Adds a data group that this node has a replica of. */

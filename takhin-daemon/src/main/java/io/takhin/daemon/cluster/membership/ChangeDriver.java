@@ -58,6 +58,7 @@ public final class ChangeDriver {
 
     private final RaftGroups groups;
     private final MemberMonitor monitor;
+    private final SoleReplicas soleReplicas;
     private final MetadataClient metadata;
     private final Clock clock;
 
@@ -68,9 +69,11 @@ public final class ChangeDriver {
     private String lastLoggedReason = "";
 
     /** Creates a driver for the changes that are stored in {@code metadata}. */
-    public ChangeDriver(RaftGroups groups, MemberMonitor monitor, MetadataClient metadata, Clock clock) {
+    public ChangeDriver(
+            RaftGroups groups, MemberMonitor monitor, SoleReplicas soleReplicas, MetadataClient metadata, Clock clock) {
         this.groups = groups;
         this.monitor = monitor;
+        this.soleReplicas = soleReplicas;
         this.metadata = metadata;
         this.clock = clock;
     }
@@ -150,6 +153,13 @@ public final class ChangeDriver {
             if (!goal.votes(leader.get().id())) {
                 transferLeadership(group, leader.get(), current.voters(), goal);
                 return false;
+            }
+            var remaining = change.steps().getLast().voters();
+            if (group instanceof DataGroupMember data
+                    && !change.rollingBack()
+                    && remaining.size() == 1
+                    && goal.voters().size() < current.voters().size()) {
+                soleReplicas.requireVerified(data, remaining.getFirst().id());
             }
             group.changeMembers(leader.get(), current, goal);
             return true;

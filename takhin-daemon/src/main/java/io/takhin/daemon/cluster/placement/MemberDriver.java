@@ -4,6 +4,7 @@ import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.LeaderBalancer;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
+import io.takhin.daemon.cluster.membership.SoleReplicas;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Membership;
@@ -28,12 +29,14 @@ public final class MemberDriver {
 
     private final RaftGroups groups;
     private final MemberMonitor monitor;
+    private final SoleReplicas soleReplicas;
     private final Map<Integer, Membership> delayed = new HashMap<>();
 
     /** Drives the groups of a node. */
-    public MemberDriver(RaftGroups groups, MemberMonitor monitor) {
+    public MemberDriver(RaftGroups groups, MemberMonitor monitor, SoleReplicas soleReplicas) {
         this.groups = groups;
         this.monitor = monitor;
+        this.soleReplicas = soleReplicas;
     }
 
     /** Takes the next step for each group. Blocks for a few seconds per group at most. */
@@ -52,6 +55,12 @@ public final class MemberDriver {
         }
         try {
             if (goal.votes(group.nodeId())) {
+                if (placement.nodes().size() == 1
+                        && goal.voters().size() < current.voters().size()) {
+                    soleReplicas.requireVerified(group, placement.nodes().getFirst());
+                } else if (current.voters().size() == 1 && goal.voters().size() > 1) {
+                    soleReplicas.requireVerified(group, group.nodeId());
+                }
                 group.changeMembers(self.get(), current, goal);
                 delayed.remove(placement.group());
                 LOG.atInfo()

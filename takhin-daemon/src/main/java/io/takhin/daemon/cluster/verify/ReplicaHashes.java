@@ -2,42 +2,33 @@ package io.takhin.daemon.cluster.verify;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.record.BatchBuffers;
-import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.PartitionState;
-import io.takhin.daemon.port.log.Isolation;
-import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.port.log.ReadResult;
+import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Hashes the content of this node's replicas for comparison with others. */
 public final class ReplicaHashes {
 
-    private static final int CHUNK_BYTES = 1 << 20;
     private static final long APPLY_WAIT_S = 10;
     private static final int HASH_BYTES = 16;
-
-    /** Replaces the hash of a compacted partition, because each replica is compacted at different times. */
-    static final String COMPACTED = "compacted";
 
     /** Less than the timeout of a message between nodes. */
     private static final Duration HASH_WAIT = Duration.ofSeconds(3);
@@ -58,9 +49,27 @@ public final class ReplicaHashes {
      *
      * @param index the last applied entry when it was read; for partitions, at least the requested index
      * @param hashes one hash per range, or a single one of the metadata
-     * @param bytes the number of bytes read
      */
-    public record Hashes(long index, List<String> hashes, long bytes) {}
+    public record Hashes(long index, List<Hashed> hashes) {}
+
+    /**
+     * The result for one range.
+     *
+     * @param digest null with a problem, or if the replicated state no longer has the range
+     * @param problem what is wrong with the replica, whatever the others contain
+     */
+    public record Hashed(
+            @Nullable LogDigest digest, @Nullable String problem) {
+        static final Hashed OUTDATED = new Hashed(null, null);
+
+        static Hashed of(LogDigest digest) {
+            return new Hashed(digest, null);
+        }
+
+        static Hashed failed(String problem) {
+            return new Hashed(null, problem);
+        }
+    }
 
     /** Hashes the replicas of a node. */
     public ReplicaHashes(RaftGroups groups) {
@@ -68,31 +77,30 @@ public final class ReplicaHashes {
     }
 
     /** The state that this node has applied in a group. */
-    public Applied applied(RaftGroupMember<?> group) {
+    public Applied applied(RaftGroupMember<?> group) throws IOException {
         if (!(group instanceof DataGroupMember data)) {
             return new Applied(groups.metadata().machine().newest().index(), List.of());
         }
-        var extents = new ArrayList<ReplicaQuery.Extent>();
         var image = data.machine().image();
+        // An image is published before the logs have its records.
+        group.states().betweenEntries(() -> {});
         // Another data group writes the log of a released partition, so this group's index says nothing about its end.
-        image.partitions()
-                .filter(partition -> !image.partition(partition).released())
-                .forEach(partition ->
-                        extent(partition, image.partition(partition)).ifPresent(extents::add));
-        // Read after the end offsets, so that a replica that has applied this index has all of the records.
-        long index = group.states().lastApplied();
-        return new Applied(index, extents);
+        var extents = image.partitions()
+                .filter(id -> !image.partition(id).released())
+                .map(id -> extent(id, image.partition(id)))
+                .toList();
+        // Read last, so that a replica that has applied this index has all of the records and markers.
+        var index = new AtomicLong();
+        group.states().betweenEntries(() -> index.set(group.states().lastApplied()));
+        return new Applied(index.get(), extents);
     }
 
-    /** An offline replica has a range too, so that the comparison reports it. */
-    private Optional<ReplicaQuery.Extent> extent(PartitionId id, PartitionState state) {
-        var replicas = groups.replicas();
-        return replicas.online(id)
-                .map(log -> new ReplicaQuery.Extent(id.topicId(), id.partition(), log.startOffset(), log.endOffset()))
-                .or(() -> replicas.offline()
-                        .problem(id)
-                        .map(_ -> new ReplicaQuery.Extent(
-                                id.topicId(), id.partition(), state.startOffset(), state.endOffset())));
+    private ReplicaQuery.Extent extent(PartitionId id, PartitionState state) {
+        long start = state.startOffset();
+        long stable =
+                groups.replicas().online(id).map(ReplicaLog::lastStableOffset).orElse(start);
+        return ReplicaQuery.Extent.of(
+                id, new LogDigest.Range(start, start, Math.clamp(stable, start, state.endOffset()), state.endOffset()));
     }
 
     /**
@@ -110,79 +118,70 @@ public final class ReplicaHashes {
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("entry " + query.index() + " is not applied on this node yet", e);
         }
-        if (!(group instanceof DataGroupMember)) {
+        if (!(group instanceof DataGroupMember data)) {
             var newest = groups.metadata().machine().newest();
             var bytes = RecordJson.toBytes(new Events(
                     newest.image().asEvents().stream().map(String::valueOf).toList()));
             var digest = sha256();
             digest.update(bytes);
-            return new Hashes(newest.index(), List.of(text(digest)), bytes.length);
+            return new Hashes(newest.index(), List.of(Hashed.of(new LogDigest(text(digest), bytes.length, 0, false))));
         }
-        return tasks.poll(List.of(group.id(), query), abandoned -> hashRecords(query, abandoned));
-    }
-
-    private Hashes hashRecords(ReplicaQuery.Hash query, BooleanSupplier abandoned) throws IOException {
-        var hashes = new ArrayList<String>();
-        long bytes = 0;
-        for (var extent : query.extents()) {
-            if (log(extent).isCompacted()) {
-                hashes.add(COMPACTED);
-            } else {
-                var digest = sha256();
-                bytes += hash(extent, digest, abandoned);
-                hashes.add(text(digest));
-            }
-        }
-        return new Hashes(query.index(), hashes, bytes);
+        return tasks.poll(List.of(group.id(), query), abandoned -> hashRecords(data, query, abandoned));
     }
 
     private record Events(List<String> events) {}
 
-    private ReplicaLog log(ReplicaQuery.Extent extent) throws IOException {
-        var partition = new PartitionId(extent.id(), extent.partition());
-        return groups.replicas()
-                .online(partition)
-                .orElseThrow(() -> new IOException("the replica of partition " + partition + " is offline"));
-    }
-
-    private long hash(ReplicaQuery.Extent extent, MessageDigest digest, BooleanSupplier abandoned) throws IOException {
-        var log = log(extent);
-        long bytes = 0;
-        for (long offset = extent.startOffset(); offset < extent.endOffset(); ) {
-            if (abandoned.getAsBoolean()) {
-                throw new IOException("the comparison was abandoned");
-            }
-            var chunk = read(log.read(new ReadRequest(offset, CHUNK_BYTES, true, Isolation.READ_UNCOMMITTED)));
-            long next = offset;
-            for (var header : BatchHeader.readAll(chunk.duplicate())) {
-                if (chunk.getLong(header.position()) < extent.endOffset()) {
-                    // A salvage marks the end of a gap with a batch without records.
-                    if (chunk.getInt(header.position() + BatchFormat.COUNT) > 0) {
-                        digest.update(chunk.slice(header.position(), header.sizeBytes()));
-                    }
-                    bytes += header.sizeBytes();
-                    next = chunk.getLong(header.position()) + header.lastOffsetDelta() + 1;
+    private Hashes hashRecords(DataGroupMember group, ReplicaQuery.Hash query, BooleanSupplier abandoned)
+            throws IOException {
+        // Compaction would remove records of a range in favor of later ones.
+        var pauses = query.extents().stream()
+                .map(extent -> groups.replicas().store().pauseCompaction(extent.partitionId()))
+                .toList();
+        try {
+            var hashes = new ArrayList<Hashed>();
+            for (var extent : query.extents()) {
+                if (abandoned.getAsBoolean()) {
+                    throw new IOException("the comparison was abandoned");
+                }
+                try (var _ = pauses.get(hashes.size())) {
+                    var hashed = hashRange(group, extent, abandoned);
+                    hashes.add(
+                            hashed.digest != null || isCurrent(group, extent.partitionId()) ? hashed : Hashed.OUTDATED);
                 }
             }
-            if (next <= offset) {
-                throw new IOException("no records at offset " + offset + " of partition " + extent.partition());
-            }
-            offset = next;
+            return new Hashes(query.index(), hashes);
+        } finally {
+            pauses.forEach(Subscription::close);
         }
-        return bytes;
     }
 
-    private static ByteBuffer read(Outcome<ReadResult> outcome) throws IOException {
-        return switch (outcome) {
-            case Outcome.Done<ReadResult>(var result) -> {
-                var records = BatchBuffers.allocate(result.records().sizeBytes());
-                result.records().read(records, 0);
-                records.flip();
-                yield records.limit(BatchHeader.endOfWhole(records));
-            }
-            case Outcome.Rejected<ReadResult>(var rejection) -> throw new IOException(rejection.message());
-            case Outcome.Unknown<ReadResult>(var message) -> throw new IOException(message);
-        };
+    private static boolean isCurrent(DataGroupMember group, PartitionId id) {
+        var image = group.machine().image();
+        return image.has(id) && !image.partition(id).released();
+    }
+
+    private Hashed hashRange(DataGroupMember group, ReplicaQuery.Extent extent, BooleanSupplier abandoned) {
+        var id = extent.partitionId();
+        try {
+            var log = groups.replicas()
+                    .online(id)
+                    .orElseThrow(() -> new IOException("its replica is offline: "
+                            + groups.replicas().offline().problem(id).orElse("it has no log")));
+            log.inspect();
+            group.states()
+                    .betweenEntries(
+                            () -> requireOffsets(log, group.machine().image().partition(id)));
+            return log.digest(extent.range(), abandoned).map(Hashed::of).orElse(Hashed.OUTDATED);
+        } catch (IOException e) {
+            return Hashed.failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void requireOffsets(ReplicaLog log, PartitionState state) throws IOException {
+        if (log.startOffset() != state.startOffset() || log.highWatermark() != state.endOffset()) {
+            throw new IOException("its log has the offsets " + log.startOffset() + " to " + log.highWatermark()
+                    + " instead of " + state.startOffset() + " to " + state.endOffset());
+        }
     }
 
     private static MessageDigest sha256() {

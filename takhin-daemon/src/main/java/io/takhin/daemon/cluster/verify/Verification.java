@@ -5,31 +5,35 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Applied;
+import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashed;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashes;
 import io.takhin.daemon.port.NodeTime;
+import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +42,7 @@ import java.util.function.Supplier;
  */
 public final class Verification {
 
-    /** Maximum number of attempts for a group whose metadata or oldest records change during the comparison. */
+    /** Maximum number of attempts for a group whose metadata changes, or whose nodes do not answer. */
     private static final int TRIES = 5;
 
     /** How long a group is compared again while it has no leader or its members are changing. */
@@ -49,9 +53,11 @@ public final class Verification {
 
     private final DataGroupLocations groups;
     private final Peers peers;
+    private final Function<PartitionId, String> names;
 
     /** Compares the replicas of all groups of the cluster. */
-    public Verification(DataGroupLocations groups, Peers peers) {
+    public Verification(DataGroupLocations groups, Peers peers, Function<PartitionId, String> names) {
+        this.names = names;
         this.groups = groups;
         this.peers = peers;
     }
@@ -86,13 +92,14 @@ public final class Verification {
             var before = group.get();
             boolean mayWait = peers.time().nanoTime() - settleDeadline < 0;
             try {
-                var verified = verify(before, deadline);
+                var attempt = verify(before, deadline);
+                var verified = attempt.verified;
                 boolean moves = groups.isMoving(before) || !locate(id).equals(group);
-                if (isSame(verified) || isLate(deadline) || (tries >= TRIES && !(moves && mayWait))) {
+                if (isSame(verified)
+                        || isLate(deadline)
+                        || ((attempt.isFinal || tries >= TRIES) && !(moves && mayWait))) {
                     return Optional.of(verified);
                 }
-                // Otherwise at once: a replica that this comparison found damaged would be repaired meanwhile, and not
-                // reported.
                 if (moves) {
                     pause();
                 }
@@ -131,65 +138,88 @@ public final class Verification {
         return group.replicas().stream().allMatch(ClusterVerify.Replica::same);
     }
 
-    private record Answer(List<String> hashes, long index, long bytes, String problem) {}
+    private record Answer(List<Hashed> hashes, long index, String problem) {}
 
-    private ClusterVerify.Verified verify(LocatedRaftGroup group, long deadline) {
+    /**
+     * An attempt that has found damage is final: the replica would be repaired during the next one, and not reported.
+     */
+    private record Attempt(ClusterVerify.Verified verified, boolean isFinal) {}
+
+    private Attempt verify(LocatedRaftGroup group, long deadline) {
         var leader = group.leader()
                 .orElseThrow(() -> TakhinException.of(ErrorCode.NO_LEADER, group.name() + " has no leader"));
         var applied = applied(group, leader, deadline);
-        var query = new ReplicaQuery.Hash(applied.index(), applied.extents());
-        var pending = new LinkedHashMap<RaftMember, CompletableFuture<Answer>>();
-        group.members().stream()
-                .sorted(Comparator.comparingInt(peer -> peer.id()))
-                .forEach(peer -> pending.put(peer, query(group, peer, query, deadline)));
-        var answers = new LinkedHashMap<RaftMember, Answer>();
-        pending.forEach((peer, answer) -> answers.put(peer, await(answer, deadline)));
-        var reference = answers.get(leader);
-        return compared(group, applied, answers, reference == null ? nothing("the leader changed") : reference);
+        return applied.extents().isEmpty()
+                ? new Attempt(compareState(group, leader, applied.index(), deadline), false)
+                : comparePartitions(group, leader, applied, deadline);
     }
 
-    private ClusterVerify.Verified compared(
-            LocatedRaftGroup group, Applied applied, Map<RaftMember, Answer> answers, Answer reference) {
-        var replicas = new ArrayList<ClusterVerify.Replica>();
-        answers.forEach((peer, answer) -> {
-            var problem = problem(applied, answer, reference);
-            replicas.add(new ClusterVerify.Replica(
-                    String.valueOf(peer.id()),
-                    answer.hashes.isEmpty() ? "" : combined(answer.hashes),
-                    problem.isEmpty(),
-                    problem));
-        });
-        return new ClusterVerify.Verified(group.name(), applied.index(), reference.bytes, replicas);
-    }
-
-    private static String problem(Applied applied, Answer answer, Answer reference) {
-        if (!answer.problem.isEmpty()) {
-            return answer.problem;
-        }
-        if (!reference.problem.isEmpty()) {
-            return "there is no hash of the leader to compare with";
-        }
-        if (answer.index != reference.index) {
-            return "it advanced to entry " + answer.index + " during the comparison";
-        }
-        for (int i = 0; i < answer.hashes.size(); i++) {
-            if (i >= reference.hashes.size() || differs(answer.hashes.get(i), reference.hashes.get(i))) {
-                return applied.extents().isEmpty()
-                        ? "the metadata differs"
-                        : "partition " + applied.extents().get(i).partition() + " of topic "
-                                + applied.extents().get(i).id() + " differs";
+    private Attempt comparePartitions(LocatedRaftGroup group, RaftMember leader, Applied first, long deadline) {
+        var comparison = new PartitionComparison(leader.id(), first.extents(), names);
+        var silent = new HashMap<Integer, ClusterVerify.Replica>();
+        for (var applied = first; ; applied = applied(group, leader, deadline)) {
+            var extents = comparison.next(applied.extents());
+            var answers = answers(group, new ReplicaQuery.Hash(applied.index(), extents), deadline);
+            answers.forEach((node, answer) -> {
+                if (!answer.problem.isEmpty()) {
+                    silent.put(node, ClusterVerify.Replica.of(node, "", List.of(answer.problem)));
+                }
+            });
+            answers.keySet().removeAll(silent.keySet());
+            for (int n = 0; n < extents.size(); n++) {
+                var results = new HashMap<Integer, Hashed>();
+                for (var answer : answers.entrySet()) {
+                    results.put(answer.getKey(), answer.getValue().hashes.get(n));
+                }
+                comparison.add(extents.get(n).partitionId(), results);
+            }
+            if (comparison.isDecided() || isLate(deadline)) {
+                var replicas = group.members().stream()
+                        .map(RaftMember::id)
+                        .sorted()
+                        .map(node -> silent.getOrDefault(node, comparison.replica(node)))
+                        .toList();
+                return new Attempt(
+                        new ClusterVerify.Verified(group.name(), first.index(), comparison.bytes(), replicas),
+                        comparison.hasProblems() && !silent.containsKey(leader.id()));
             }
         }
-        return "";
     }
 
-    /** Ignores compacted partitions: replicas with the same newest records may differ in older ones. */
-    private static boolean differs(String hash, String other) {
-        return !hash.equals(other) && !hash.equals(ReplicaHashes.COMPACTED) && !other.equals(ReplicaHashes.COMPACTED);
+    /** Compares the metadata, or a data group without partitions. */
+    private ClusterVerify.Verified compareState(LocatedRaftGroup group, RaftMember leader, long index, long deadline) {
+        var answers = answers(group, new ReplicaQuery.Hash(index, List.of()), deadline);
+        var reference = answers.getOrDefault(leader.id(), nothing("the leader changed"));
+        var replicas = new ArrayList<ClusterVerify.Replica>();
+        answers.forEach((node, answer) -> replicas.add(ClusterVerify.Replica.of(
+                node, digest(answer).map(LogDigest::hash).orElse(""), problems(answer, reference))));
+        return new ClusterVerify.Verified(
+                group.name(), index, digest(reference).map(LogDigest::bytes).orElse(0L), replicas);
     }
 
-    private static String combined(List<String> hashes) {
-        return hashes.size() == 1 ? hashes.getFirst() : String.format("%08x", hashes.hashCode()) + "/" + hashes.size();
+    private static Optional<LogDigest> digest(Answer answer) {
+        return answer.hashes.stream().findFirst().map(Hashed::digest);
+    }
+
+    private static List<String> problems(Answer answer, Answer reference) {
+        if (!answer.problem.isEmpty()) {
+            return List.of(answer.problem);
+        }
+        if (!reference.problem.isEmpty()) {
+            return List.of("there is no hash of the leader to compare with");
+        }
+        if (answer.index != reference.index) {
+            return List.of("it advanced to entry " + answer.index + " during the comparison");
+        }
+        return answer.hashes.equals(reference.hashes) ? List.of() : List.of("the metadata differs");
+    }
+
+    private Map<Integer, Answer> answers(LocatedRaftGroup group, ReplicaQuery.Hash query, long deadline) {
+        var pending = new HashMap<Integer, CompletableFuture<Answer>>();
+        group.members().forEach(peer -> pending.put(peer.id(), query(group, peer, query, deadline)));
+        var answers = new TreeMap<Integer, Answer>();
+        pending.forEach((node, answer) -> answers.put(node, await(answer, deadline)));
+        return answers;
     }
 
     private Applied applied(LocatedRaftGroup group, RaftMember leader, long deadline) {
@@ -222,7 +252,7 @@ public final class Verification {
                         return nothing("it did not answer: " + cause.getMessage());
                     }
                     var hashes = RecordJson.read(bytes, Hashes.class, RecordJson.Unknown.IGNORE);
-                    return new Answer(hashes.hashes(), hashes.index(), hashes.bytes(), "");
+                    return new Answer(hashes.hashes(), hashes.index(), "");
                 });
     }
 
@@ -238,7 +268,7 @@ public final class Verification {
     }
 
     private static Answer nothing(String problem) {
-        return new Answer(List.of(), -1, 0, problem);
+        return new Answer(List.of(), -1, problem);
     }
 
     private Duration left(long deadline) {

@@ -35,6 +35,15 @@ public sealed interface DataCommand {
     /** Deletes the records before an offset; -1 deletes all. */
     record Trim(TopicId id, int partition, long beforeOffset) implements DataCommand {}
 
+    /** Adds to the {@link LostOffsets} of a partition. Repeating it has no effect. */
+    record GiveUp(PartitionId partition, List<OffsetRange> ranges) implements DataCommand {
+
+        /** Copies the list. */
+        public GiveUp {
+            ranges = List.copyOf(ranges);
+        }
+    }
+
     /** Deletes expired records, as determined by the leader's retention: sets a new start offset for each partition. */
     record Retain(List<Start> starts) implements DataCommand {
         /** Copies the list. */

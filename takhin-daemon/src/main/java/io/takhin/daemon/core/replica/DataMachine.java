@@ -124,7 +124,8 @@ public final class DataMachine {
                         case Plan.Duplicate(var base, var endExclusive) ->
                             Outcome.done(new Appended(base, endExclusive, -1, before.startOffset(), true));
                         case Plan.Append(var producers, var endExclusive) -> {
-                            var after = new PartitionState(before.startOffset(), endExclusive, producers);
+                            var after = new PartitionState(
+                                    before.startOffset(), endExclusive, producers, false, null, before.lost());
                             next = next.with(partition, after);
                             effects.add(new LogEffect.Append(
                                     partition, item.batches(), headers, leaderEpoch, before, after));
@@ -190,6 +191,7 @@ public final class DataMachine {
                         List.of(),
                         CommandReply.value(level, index));
             case DataCommand.Trim trim -> trim(image, index, trim);
+            case DataCommand.GiveUp(var partition, var ranges) -> giveUp(image, index, partition, ranges);
             case DataCommand.Retain(var starts) -> retain(image, index, starts);
             case DataCommand.Release(var partitions) -> release(image, index, partitions);
             case DataCommand.Adopt adopt -> adopt(image, index, adopt);
@@ -272,6 +274,15 @@ public final class DataMachine {
                 image.with(partition, after),
                 List.of(new LogEffect.Trim(partition, after.startOffset())),
                 CommandReply.value(after.startOffset(), index));
+    }
+
+    private static Applied giveUp(DataGroupImage image, long index, PartitionId partition, List<OffsetRange> ranges) {
+        if (!image.has(partition) || image.partition(partition).released()) {
+            return refused(image, index, Reason.NOT_READY, "partition " + partition + " is not in this data group now");
+        }
+        var after = image.partition(partition).losing(ranges);
+        return done(
+                image.with(partition, after), List.of(new LogEffect.GiveUp(partition)), CommandReply.value(0, index));
     }
 
     private static Applied retain(DataGroupImage image, long index, List<DataCommand.Start> starts) {

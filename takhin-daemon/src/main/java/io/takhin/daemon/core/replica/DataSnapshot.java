@@ -47,6 +47,7 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
      * @param released true if it moves to another data group, null otherwise
      * @param producerPages its producers as the pages of a {@link ProducerTable}; null without any
      * @param mirror the progress of its mirror, null without one
+     * @param lost its {@link LostOffsets}, null without any
      */
     public record Partition(
             int partition,
@@ -56,13 +57,20 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
             @Nullable Boolean incomplete,
             @Nullable Boolean released,
             @Nullable List<byte[]> producerPages,
-            @Nullable MirrorProgress mirror) {
+            @Nullable MirrorProgress mirror,
+            @Nullable List<OffsetRange> lost) {
 
         /** The state according to the data group's log. */
         PartitionState state() {
             var table = producerPages == null ? ProducerTable.EMPTY : ProducerTable.ofPages(producerPages);
             return new PartitionState(
-                    startOffset, endOffset, new Producers(table), Boolean.TRUE.equals(released), mirror);
+                            startOffset,
+                            endOffset,
+                            new Producers(table),
+                            Boolean.TRUE.equals(released),
+                            mirror,
+                            LostOffsets.NONE)
+                    .losing(lost == null ? List.of() : lost);
         }
     }
 
@@ -119,7 +127,8 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
                 incomplete ? true : null,
                 state.released() ? true : null,
                 table.isEmpty() ? null : table.toPages(),
-                state.mirror());
+                state.mirror(),
+                state.lost().ranges().isEmpty() ? null : state.lost().ranges());
     }
 
     /** The image in this snapshot. */

@@ -22,6 +22,9 @@ public sealed interface LogEffect {
         }
     }
 
+    /** Removes the records at the partition's {@link LostOffsets}. */
+    record GiveUp(PartitionId partition) implements LogEffect {}
+
     /** An effect on one partition's log. */
     sealed interface OnPartition extends LogEffect {
 

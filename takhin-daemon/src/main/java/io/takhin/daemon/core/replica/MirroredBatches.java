@@ -122,7 +122,12 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
                     "invalid start offset " + start + " of offsets " + first + " to " + end);
         }
         var after = new PartitionState(
-                start, end, before.producers(), false, new MirrorProgress(sourceEpoch, sinceMs, complete));
+                start,
+                end,
+                before.producers(),
+                false,
+                new MirrorProgress(sourceEpoch, sinceMs, complete),
+                before.lost());
         var empty = first > from ? new PartitionState(first, first, before.producers()) : before;
         if (first > from) {
             effects.add(new LogEffect.Reset(partition, first));

@@ -1,5 +1,6 @@
 package io.takhin.daemon.core.replica;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,28 +17,37 @@ public record PartitionState(
         long endOffset,
         Producers producers,
         boolean released,
-        @Nullable MirrorProgress mirror) {
+        @Nullable MirrorProgress mirror,
+        LostOffsets lost) {
 
     /** The state before the first record. */
     public static final PartitionState EMPTY = new PartitionState(0, 0, Producers.NONE);
 
     /** A partition that stays in its data group. */
     public PartitionState(long startOffset, long endOffset, Producers producers) {
-        this(startOffset, endOffset, producers, false, null);
+        this(startOffset, endOffset, producers, false, null, LostOffsets.NONE);
     }
 
     /** A copy that is released, or not. */
     public PartitionState released(boolean newReleased) {
-        return new PartitionState(startOffset, endOffset, producers, newReleased, mirror);
+        return new PartitionState(startOffset, endOffset, producers, newReleased, mirror, lost);
     }
 
     /** A copy with other producers. */
     public PartitionState with(Producers newProducers) {
-        return new PartitionState(startOffset, endOffset, newProducers, released, mirror);
+        return new PartitionState(startOffset, endOffset, newProducers, released, mirror, lost);
+    }
+
+    /** A copy in which further offsets are given up. */
+    PartitionState losing(List<OffsetRange> ranges) {
+        return new PartitionState(
+                startOffset, endOffset, producers, released, mirror, lost.plus(ranges, OffsetRange.of(this)));
     }
 
     /** A copy with at least this start offset. */
     public PartitionState startingAt(long offset) {
-        return offset <= startOffset ? this : new PartitionState(offset, endOffset, producers, released, mirror);
+        return offset <= startOffset
+                ? this
+                : new PartitionState(offset, endOffset, producers, released, mirror, lost).losing(List.of());
     }
 }

@@ -130,6 +130,7 @@ final class PartitionStates {
     private static boolean isPlain(PartitionState state) {
         return !state.released()
                 && state.mirror() == null
+                && state.lost().ranges().isEmpty()
                 && state.producers().byId().packedBytes() <= PRODUCER_BYTES_MAX;
     }
 

@@ -2,6 +2,7 @@ package io.takhin.daemon.port.log;
 
 import io.takhin.common.config.Limit;
 import io.takhin.daemon.core.replica.Producers;
+import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ public record ActiveProducer(
      * A partition's producers by id. The log knows the producers with recent transactions, and the data group all
      * others.
      */
-    public static List<ActiveProducer> all(Producers remembered, PartitionLog log) {
+    public static List<ActiveProducer> all(Producers remembered, PartitionLog log) throws IOException {
         var all = new TreeMap<Long, ActiveProducer>();
         for (var entry : remembered.byId().entrySet()) {
             var state = entry.getValue();
@@ -45,7 +46,17 @@ public record ActiveProducer(
                 all.pollFirstEntry();
             }
         }
-        log.producers().forEach(producer -> all.put(producer.producerId(), producer));
+        log.producers()
+                .forEach(producer -> all.merge(
+                        producer.producerId(),
+                        producer,
+                        (known, inLog) -> new ActiveProducer(
+                                inLog.producerId,
+                                Math.max(known.epoch, inLog.epoch),
+                                known.lastSequence,
+                                inLog.lastTimestampMs < 0 ? known.lastTimestampMs : inLog.lastTimestampMs,
+                                inLog.coordinatorEpoch,
+                                inLog.txnStartOffset)));
         return List.copyOf(all.values());
     }
 }

@@ -17,16 +17,16 @@ public interface LogStore extends AutoCloseable {
     boolean hasLogs() throws IOException;
 
     /**
-     * Takes over the logs of these topics. Those that were in use at an unclean shutdown are recovered, in parallel, up
-     * to their last valid batch. Missing logs are empty. Logs on disk that belong to none of the topics are moved away
-     * and deleted later.
+     * Takes over the logs of these topics. Each keeps the valid batches that follow its manifest. A log that lacks
+     * synced records is damaged, which does not fail this call. Logs on disk that belong to none of the topics are
+     * moved away and deleted later.
      *
      * @throws IOException if a log can't be opened; the message names it and the next step, and the store is unusable
      */
     void open(Collection<TopicState> topics, Progress progress) throws IOException;
 
     /** Adds the missing logs of a topic. Each gets its files with its first record. */
-    void create(TopicState topic) throws IOException;
+    void create(TopicState topic);
 
     /** The log of a partition, if this node has it. */
     Optional<PartitionLog> log(PartitionId partition);
@@ -42,7 +42,7 @@ public interface LogStore extends AutoCloseable {
     /** Deletes a topic's logs: from this store immediately, from disk after the file delete delay. */
     void delete(TopicState topic) throws IOException;
 
-    /** Flushes the logs, writes the recovery checkpoints and a marker of the clean shutdown, and closes all files. */
+    /** Flushes the logs, stores their manifests, and closes all files. */
     @Override
     void close() throws IOException;
 

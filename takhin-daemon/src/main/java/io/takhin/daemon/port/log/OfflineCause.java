@@ -23,7 +23,8 @@ public enum OfflineCause {
             if (cause instanceof DamagedLogException) {
                 return DAMAGED;
             }
-            if (cause instanceof IOException && isFull(String.valueOf(cause.getMessage()))) {
+            if (cause instanceof NoRoomForCopyException
+                    || (cause instanceof IOException && isFull(String.valueOf(cause.getMessage())))) {
                 return DISK_FULL;
             }
             root = cause;

@@ -6,9 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The log of one partition: batches of Kafka's format 2 in segments, with offset, time and transaction indexes. Only
- * one thread may append at a time; any thread may read. An {@link IOException} names the file and the offset; after
- * one, the log must not be appended to.
+ * The log of one partition: batches of Kafka's format 2 in segments. Only one thread may append at a time; any thread
+ * may read. An {@link IOException} names the file and the offset; after one, the log must not be appended to.
  */
 public interface PartitionLog {
 
@@ -29,8 +28,8 @@ public interface PartitionLog {
     /** Syncs everything before the end offset to disk. */
     void flush() throws IOException;
 
-    /** The producers in the log, in no particular order. */
-    List<ActiveProducer> producers();
+    /** The producers with open or recent transactions, in no particular order. */
+    List<ActiveProducer> producers() throws IOException;
 
     /** The first offset. */
     long startOffset();

@@ -6,7 +6,8 @@ import java.nio.channels.WritableByteChannel;
 
 /**
  * A part of a segment file with complete batches of Kafka's format 2, except that the last one may be truncated at the
- * read's limit. It stays readable for at least the file delete delay (one minute) after its segment was deleted.
+ * read's limit. It stays readable for at least the file delete delay (one minute) after its segment was deleted, unless
+ * the log was closed in between.
  */
 public interface RecordSlice {
 

@@ -1,9 +1,15 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.record.BatchBuffers;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.LostOffsets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * The log of a partition in a replica of a data group, or on a standalone node. The leader validates batches once,
@@ -55,7 +61,7 @@ public interface ReplicaLog extends PartitionLog {
 
     /**
      * The start offset according to the topic's retention at a time, in ms since the epoch; {@link #startOffset} if
-     * nothing has expired or the log is damaged.
+     * nothing has expired or the log can't be opened.
      */
     long retentionPoint(long nowMs);
 
@@ -84,8 +90,52 @@ public interface ReplicaLog extends PartitionLog {
      */
     record Validated(ByteBuffer batches, AppendOrigin origin, long appendTimeMs) {}
 
-    /** Whether the log is closed, and known to have committed records from one offset up to another, and no others. */
-    default boolean restsAt(long startOffset, long endOffset) {
+    /**
+     * Compares the names and sizes of the log's files with its manifest, without reading the records.
+     *
+     * @throws DamagedLogException if they differ, or if other damage is known
+     */
+    default void inspect() throws IOException {
+        // Logs in memory are never damaged.
+    }
+
+    /** The first damage that is known, for people. Reads never return damaged records, whether it is known or not. */
+    default Optional<String> damage() {
+        return Optional.empty();
+    }
+
+    /** Whether the log has batches at offsets that were given up, as far as they are readable. */
+    default boolean has(LostOffsets lost) throws IOException {
         return false;
+    }
+
+    /** Reads the records that the log has now, until {@link #damage} is known, and returns that. Thread-safe. */
+    default Optional<String> findDamage() throws IOException {
+        long end = highWatermark();
+        for (long next = startOffset(); next < end && damage().isEmpty(); next = Math.max(next, startOffset())) {
+            var read = read(new ReadRequest(next, 1 << 20, true, Isolation.READ_UNCOMMITTED));
+            if (read instanceof Outcome.Done<ReadResult>(var result)
+                    && result.records().sizeBytes() > 0) {
+                var bytes = BatchBuffers.allocate(result.records().sizeBytes());
+                result.records().read(bytes, 0);
+                bytes.flip().limit(BatchHeader.endOfWhole(bytes));
+                next = BatchFormat.endOffsetAt(
+                        bytes, BatchHeader.readAll(bytes).getLast().position());
+            } else if (damage().isEmpty() && next >= startOffset()) {
+                throw new IOException("can't read offset " + next + " of partition " + id() + ": " + read);
+            }
+        }
+        return damage();
+    }
+
+    /**
+     * Reads and hashes a range, in bounded memory. Blocks until it is done, or fails once it is {@code abandoned}.
+     * Results are comparable only under {@link ReplicaStore#pauseCompaction}.
+     *
+     * @return empty if the log does not have the range, because it was trimmed or deleted
+     * @throws IOException if records can't be read
+     */
+    default Optional<LogDigest> digest(LogDigest.Range range, BooleanSupplier abandoned) throws IOException {
+        throw new IOException("logs in memory are not verified");
     }
 }

@@ -3,16 +3,18 @@ package io.takhin.daemon.port.log;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.LostOffsets;
+import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.Subscription;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A {@link LogStore} of replicas. It does not delete records by itself: retention uses {@link ReplicaLog#trimTo}. A
@@ -26,11 +28,11 @@ public interface ReplicaStore extends LogStore {
     /**
      * Like {@link #open}, but skips logs that can't be opened, and keeps logs of other topics in place.
      *
-     * @param endOffsets the offsets to which the caller reverts the logs afterwards; records from there on may already
-     *     be missing on return
+     * @param offsets the partitions to open, with their offsets in the snapshots. A log that ends earlier is damaged;
+     *     later records are dropped. It may start later, if it has applied a later trim
      */
     Map<PartitionId, Exception> openAll(
-            Collection<TopicState> topics, Map<PartitionId, Long> endOffsets, Progress progress) throws IOException;
+            Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) throws IOException;
 
     /** Moves away logs on disk whose topic is not one of these. */
     void removeStrays(Collection<TopicId> known) throws IOException;
@@ -44,8 +46,8 @@ public interface ReplicaStore extends LogStore {
     /** Closes these logs of a topic, which has others on this node, and deletes their records. */
     void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException;
 
-    /** Reopens a failed log from disk, after closing its files. */
-    ReplicaLog reopen(TopicState topic, PartitionId partition) throws IOException;
+    /** Reopens a failed log from disk, after closing its files. It may end before or after the expected offsets. */
+    ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException;
 
     /**
      * Recovers a log from disk after a failed write. Unlike with {@link #reopen}, the same {@link ReplicaLog}
@@ -61,18 +63,23 @@ public interface ReplicaStore extends LogStore {
     /** Provides records of another replica. */
     @FunctionalInterface
     interface Batches {
-        /** Complete batches, of which the first one has this base offset. */
+        /** Complete batches, of which the first one is the first to end after this offset. */
         ByteBuffer from(long offset) throws IOException;
+
+        /** The same with the {@link ReplicaStore#unverifiedBatches}, which only a salvage uses. */
+        default ByteBuffer unverifiedFrom(long offset) throws IOException {
+            return ByteBuffer.allocate(0);
+        }
     }
 
     /**
      * Replaces the damaged batches of a failed log, after closing its files. {@link #reopen} opens it again.
      *
-     * @param state the offsets that the log is reverted to afterwards
+     * @param offsets the offsets that the log is reverted to afterwards
      * @return the number of replaced batches; empty if the bytes of replicas differ, so that the caller has to
      *     {@link #empty} the log and copy all records
      */
-    default OptionalInt repair(TopicState topic, PartitionId partition, PartitionState state, Batches source)
+    default OptionalInt repair(TopicState topic, PartitionId partition, OffsetRange offsets, Batches source)
             throws IOException {
         return OptionalInt.empty();
     }
@@ -80,28 +87,36 @@ public interface ReplicaStore extends LogStore {
     /** Deletes the files of a log that {@link #repair} has closed. */
     default void empty(TopicState topic, PartitionId partition) throws IOException {}
 
-    /** The file that an operator creates to request a {@link #salvage}; empty if the store has no files. */
-    default Optional<Path> salvageRequest(TopicState topic, PartitionId partition) {
-        return Optional.empty();
-    }
-
-    /** Whether the file {@link #salvageRequest} exists. */
-    default boolean isSalvageRequested(TopicState topic, PartitionId partition) {
-        return false;
-    }
+    /**
+     * Rewrites a log with the valid batches that it and other replicas have, and with gaps for the rest. On return it
+     * is durable and open, and ends at the end of the offsets. Nothing may append to it meanwhile, except in a dry run.
+     *
+     * @param others the {@link #validBatches} of the other replicas; if one of them fails, nothing is changed
+     * @param dryRun whether to only determine the result
+     * @param accepts whether a result may replace the log; if not, this fails and changes nothing
+     */
+    LogLoss salvage(
+            TopicState topic,
+            PartitionId partition,
+            OffsetRange offsets,
+            List<Batches> others,
+            boolean dryRun,
+            Predicate<LogLoss> accepts)
+            throws IOException;
 
     /**
-     * Rewrites a failed log with the valid batches that it and other replicas have, after closing its files, and
-     * deletes the request. Durable on return; {@link #reopen} opens the log again.
+     * Rewrites a log without the records that another replica's salvage has lost, so that both are equal. Durable on
+     * return. Nothing may append to it meanwhile.
      *
-     * @param state the offsets to keep; the log ends earlier if its last records are lost
-     * @param others the {@link #validBatches} of the other replicas
-     * @return the number of offsets that no replica has a valid batch for
+     * @throws DamagedLogException if other records are damaged; nothing is changed then
      */
-    default long salvage(TopicState topic, PartitionId partition, PartitionState state, List<Batches> others)
+    default void giveUp(PartitionId partition, LostOffsets lost) throws IOException {}
+
+    /** A salvage that accepts any loss. */
+    default LogLoss salvage(
+            TopicState topic, PartitionId partition, OffsetRange offsets, List<Batches> others, boolean dryRun)
             throws IOException {
-        // Stores in memory are never damaged.
-        return 0;
+        return salvage(topic, partition, offsets, others, dryRun, _ -> true);
     }
 
     /**
@@ -109,6 +124,11 @@ public interface ReplicaStore extends LogStore {
      * one, and otherwise at most {@code bytesMax} bytes. Empty if there is none. May scan a whole segment.
      */
     default ByteBuffer validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
+        return ByteBuffer.allocate(0);
+    }
+
+    /** Like {@link #validBatches}, but also with batches that only their own CRC confirms, and not the manifest. */
+    default ByteBuffer unverifiedBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
         return ByteBuffer.allocate(0);
     }
 
@@ -133,5 +153,10 @@ public interface ReplicaStore extends LogStore {
     /** Runs a task for each of these partitions, for several at the same time if that is faster. */
     default void forEach(Collection<PartitionId> partitions, Consumer<PartitionId> task) {
         partitions.forEach(task);
+    }
+
+    /** Keeps new compactions of a log from starting, until the result is closed. Thread-safe. */
+    default Subscription pauseCompaction(PartitionId partition) {
+        return () -> {};
     }
 }

@@ -19,8 +19,8 @@ public interface RetentionLimit {
     long before(PartitionId partition);
 
     /**
-     * The command that deletes the expired records of these logs up to this limit; empty if there are none. May read
-     * the logs' indexes.
+     * The command that deletes the expired records of these logs up to this limit; empty if there are none. May open
+     * logs.
      *
      * @param nowMs the time, in ms since the epoch
      */

@@ -1,4 +1,4 @@
-/** Partition logs: the interface that hides Kafka's log implementation. */
+/** Partition logs: their interfaces, requests and results. */
 @NullMarked
 package io.takhin.daemon.port.log;
 

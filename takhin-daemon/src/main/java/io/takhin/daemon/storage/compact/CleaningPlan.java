@@ -1,57 +1,55 @@
 package io.takhin.daemon.storage.compact;
 
-import java.io.IOException;
+import io.takhin.daemon.storage.log.LogView;
+import io.takhin.daemon.storage.segment.Segment;
 import java.util.Optional;
-import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.LogToClean;
-import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** Decides whether a log is to be compacted and which part of it, by Kafka's rules. */
-final class CleaningPlan {
-
-    private CleaningPlan() {}
-
-    /**
-     * The part of a log to clean; empty if no cleaning is due.
-     *
-     * @param log the log, completely verified
-     * @param cleanedUpTo the offset at which the last cleaning ended
-     * @param nowMs the current time
-     */
-    static Optional<LogToClean> of(UnifiedLog log, long cleanedUpTo, long nowMs) throws IOException {
-        long start = log.logStartOffset();
-        boolean valid = cleanedUpTo >= start && cleanedUpTo <= log.logEndOffset();
-        long firstDirty = valid ? cleanedUpTo : start;
-        long firstUncleanable = Math.max(firstDirty, firstUncleanable(log, firstDirty, nowMs));
-        boolean overdue = overdue(log, firstDirty, nowMs);
-        var plan = new LogToClean(log, firstDirty, firstUncleanable, overdue);
-        boolean due = (overdue && plan.cleanableBytes() > 0)
-                || (plan.totalBytes() > 0 && plan.cleanableRatio() > log.config().minCleanableRatio);
-        return due ? Optional.of(plan) : Optional.empty();
-    }
+/**
+ * The part of a log that is due for compaction, by Kafka's rules.
+ *
+ * @param firstDirtyOffset where the previous compaction has ended
+ * @param endOffset the end of the last segment that may be compacted
+ * @param dirtyRatio the share of the bytes before that offset that no compaction has seen
+ */
+record CleaningPlan(long firstDirtyOffset, long endOffset, double dirtyRatio) {
 
     /**
-     * The end of what can be cleaned: excludes the active segment, open transactions and records younger than the
+     * Empty if no compaction is due. It excludes the active segment, open transactions and records younger than the
      * topic's min.compaction.lag.ms.
      */
-    private static long firstUncleanable(UnifiedLog log, long firstDirty, long nowMs) throws IOException {
-        long end = Math.min(log.lastStableOffset(), log.activeSegment().baseOffset());
-        long lagMs = log.config().compactionLagMs;
-        if (lagMs > 0) {
-            for (var segment : log.nonActiveLogSegmentsFrom(firstDirty)) {
-                if (segment.largestTimestamp() > nowMs - lagMs) {
-                    return Math.min(end, segment.baseOffset());
-                }
+    static Optional<CleaningPlan> of(LogView log, LogConfig config, long cleanedOffset, long nowMs) {
+        var manifest = log.manifest();
+        long firstDirty = Math.max(cleanedOffset, manifest.startOffset());
+        long endMax = Math.min(
+                log.stableOffset(), manifest.active().map(Segment::baseOffset).orElse(0L));
+        long end = firstDirty;
+        long bytes = 0;
+        long dirtyBytes = 0;
+        boolean overdue = false;
+        for (var segment : manifest.segments()) {
+            boolean isDirty = segment.endOffset() > firstDirty;
+            boolean isYoung = config.compactionLagMs > 0 && segment.newestMs() > nowMs - config.compactionLagMs;
+            if (segment.endOffset() > endMax || (isDirty && isYoung)) {
+                break;
+            }
+            bytes += segment.sizeBytes();
+            if (isDirty) {
+                long firstMs = segment.times().firstTimestampMs();
+                overdue |= firstMs > 0 && firstMs < nowMs - config.maxCompactionLagMs;
+                dirtyBytes += segment.sizeBytes();
+                end = segment.endOffset();
             }
         }
-        return end;
+        return dirtyBytes > 0 && (overdue || dirtyBytes > config.minCleanableRatio * bytes)
+                ? Optional.of(new CleaningPlan(firstDirty, end, (double) dirtyBytes / bytes))
+                : Optional.empty();
     }
 
-    /** Whether a dirty record is older than the topic's max.compaction.lag.ms. */
-    private static boolean overdue(UnifiedLog log, long firstDirty, long nowMs) {
-        long dueBeforeMs = nowMs - Math.max(0, log.config().maxCompactionLagMs);
-        return log.nonActiveLogSegmentsFrom(firstDirty).stream()
-                .mapToLong(LogSegment::getFirstBatchTimestamp)
-                .anyMatch(timestampMs -> timestampMs > 0 && timestampMs < dueBeforeMs);
+    /** The part before an offset, if there is one. */
+    Optional<CleaningPlan> before(long offset) {
+        return firstDirtyOffset < offset
+                ? Optional.of(new CleaningPlan(firstDirtyOffset, Math.min(endOffset, offset), dirtyRatio))
+                : Optional.empty();
     }
 }

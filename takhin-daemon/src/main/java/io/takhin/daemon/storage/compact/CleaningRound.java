@@ -1,116 +1,191 @@
 package io.takhin.daemon.storage.compact;
 
+import io.takhin.common.record.BatchBuffers;
+import io.takhin.daemon.storage.log.Log;
+import io.takhin.daemon.storage.log.LogView;
+import io.takhin.daemon.storage.segment.BatchBytes;
+import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentWriter;
+import io.takhin.daemon.storage.segment.Transactions;
+import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.storage.internals.log.CleanedTransactionMetadata;
-import org.apache.kafka.storage.internals.log.Cleaner;
-import org.apache.kafka.storage.internals.log.CleanerStats;
-import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.LogToClean;
-import org.apache.kafka.storage.internals.log.UnifiedLog;
+import java.util.concurrent.CancellationException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.storage.internals.log.OffsetMap;
 
 /**
- * Cleans a log like {@link Cleaner#clean}, except for excluded segments, which stay as they are. Their keys are
- * unknown. So a value in them may outlive newer ones, and tombstones after them are retained: without the tombstone,
- * the value that it deleted would be the newest again.
+ * One compaction of a log. It collects the newest offset of each key in the dirty part, and then replaces the segments
+ * from the first one on, so that a value is always removed before its tombstone. Each batch is verified before it gets
+ * a new checksum.
+ *
+ * <p>A batch that decompresses to more than a limit stays as it is, because its records might not fit the heap. Its
+ * keys are unknown, so the tombstones after it stay too.
  */
 final class CleaningRound {
 
-    private final Cleaner cleaner;
-    private final UnifiedLog log;
-    private final Set<Long> excluded;
+    private static final double LOAD_FACTOR = 0.9;
+
+    /** A rewritten batch can be slightly larger than before. */
+    private static final int MARGIN_BYTES = 1 << 10;
+
+    private final Log log;
+    private final LogView view;
+    private final OffsetMap newest;
+    private final long decompressedBytesMax;
     private final long nowMs;
-    private final CleanerStats stats = new CleanerStats(Time.SYSTEM);
-    private final CleanedTransactionMetadata transactions = new CleanedTransactionMetadata();
+    private final Runnable abortIfNeeded;
+    private final BufferSupplier buffers = BufferSupplier.create();
+    private long firstOversized = Long.MAX_VALUE;
 
     /**
-     * Creates a round.
+     * The result.
      *
-     * @param cleaner cleans the segments
-     * @param excluded base offsets of the excluded segments
-     * @param nowMs the current time
+     * @param endOffset where the next round begins
+     * @param firstOversized the offset of the first batch that was too large; {@link Long#MAX_VALUE} for none
      */
-    CleaningRound(Cleaner cleaner, UnifiedLog log, Set<Long> excluded, long nowMs) {
-        this.cleaner = cleaner;
+    record Done(long endOffset, long firstOversized) {}
+
+    /** Callers must hold {@link Log#rewriting}; {@code abortIfNeeded} runs before each batch, and may throw. */
+    CleaningRound(
+            Log log, LogView view, OffsetMap newest, long decompressedBytesMax, long nowMs, Runnable abortIfNeeded) {
         this.log = log;
-        this.excluded = excluded;
+        this.view = view;
+        this.newest = newest;
+        this.decompressedBytesMax = decompressedBytesMax;
         this.nowMs = nowMs;
+        this.abortIfNeeded = abortIfNeeded;
     }
 
-    /**
-     * Cleans up to the first excluded segment that follows the clean part, or up to where the key table is full.
-     *
-     * @return the offset at which the next round begins
-     */
-    long run(LogToClean plan) throws IOException, DigestException {
-        long end = plan.firstUncleanableOffset();
-        var dirty = log.logSegments(plan.firstDirtyOffset(), end);
-        int first = 0;
-        while (first < dirty.size() && isExcluded(dirty.get(first))) {
-            first++;
-        }
-        int last = first;
-        while (last < dirty.size() && !isExcluded(dirty.get(last))) {
-            last++;
-        }
-        if (first == last) {
-            return end;
-        }
-        long from = first == 0 ? plan.firstDirtyOffset() : dirty.get(first).baseOffset();
-        long to = last == dirty.size() ? end : dirty.get(last).baseOffset();
-        cleaner.buildOffsetMap(log, from, to, cleaner.offsetMap(), stats);
-        long cleanedUpTo = cleaner.offsetMap().latestOffset() + 1;
-        clean(cleanedUpTo, to);
-        return cleanedUpTo;
-    }
-
-    private boolean isExcluded(LogSegment segment) {
-        return excluded.contains(segment.baseOffset());
-    }
-
-    private void clean(long cleanedUpTo, long end) throws IOException {
-        long timeMs = nowMs;
-        var adjacent = new ArrayList<LogSegment>();
-        for (var segment : log.logSegments(0, cleanedUpTo)) {
-            if (isExcluded(segment)) {
-                clean(adjacent, timeMs, segment.baseOffset());
-                adjacent.clear();
-                pass(segment);
-                // This time is before the deletion time of every tombstone, and too early to set one, so all tombstones
-                // are retained.
-                timeMs = RecordBatch.NO_TIMESTAMP - log.config().deleteRetentionMs;
-            } else {
-                adjacent.add(segment);
+    /** Compacts up to the end of the plan, or up to where the table of keys is full. */
+    Done run(CleaningPlan plan) throws IOException {
+        collectKeys(plan);
+        long end = newest.latestOffset() + 1;
+        var transactions = Transactions.NONE;
+        for (var group : groups(end)) {
+            var compacted = rewrite(group, transactions);
+            transactions = compacted.after();
+            long cleaned = compacted.endOffset() >= end
+                    ? Math.min(end, firstOversized)
+                    : view.manifest().cleanedOffset();
+            if (!log.replace(compacted, cleaned)) {
+                throw new CancellationException();
             }
         }
-        clean(adjacent, timeMs, end);
+        return new Done(end, firstOversized);
     }
 
-    private void clean(List<LogSegment> segments, long timeMs, long nextOffset) throws IOException {
-        var config = log.config();
-        var groups = cleaner.groupSegmentsBySize(segments, config.segmentSize(), config.maxIndexSize, nextOffset);
-        for (var group : groups) {
-            cleaner.cleanSegments(log, group, cleaner.offsetMap(), timeMs, stats, transactions, 0);
+    private void collectKeys(CleaningPlan plan) throws IOException {
+        newest.clear();
+        newest.updateLatestOffset(plan.firstDirtyOffset() - 1);
+        var manifest = view.manifest();
+        var aborted = new AbortedBatches(view);
+        for (var segment : manifest.segments()
+                .subList(manifest.indexOf(plan.firstDirtyOffset()), manifest.indexOf(plan.endOffset()))) {
+            try (var reader = view.files().reader(segment)) {
+                if (!reader.forEach(plan.firstDirtyOffset(), batch -> collectKeys(reader.load(batch), aborted))) {
+                    return;
+                }
+            }
         }
     }
 
-    /** Takes note of a segment's transactions, whose other batches and markers can be in other segments. */
-    private void pass(LogSegment segment) throws IOException {
-        transactions.setCleanedIndex(Optional.empty());
-        transactions.addAbortedTransactions(
-                log.collectAbortedTransactions(segment.baseOffset(), segment.readNextOffset()));
-        for (var batch : segment.log().batches()) {
-            if (batch.isControlBatch()) {
-                transactions.onControlBatchRead(batch);
-            } else {
-                transactions.onBatchRead(batch);
+    /** Returns false if the table is full. */
+    private boolean collectKeys(ByteBuffer bytes, AbortedBatches aborted) throws IOException {
+        abortIfNeeded.run();
+        var batch = BatchBytes.parse(bytes);
+        if (!batch.isControlBatch() && !aborted.contains(batch) && !isOversized(bytes)) {
+            try (var records = batch.streamingIterator(buffers)) {
+                while (records.hasNext()) {
+                    var record = records.next();
+                    if (newest.size() >= Math.max(1, (int) (newest.slots() * LOAD_FACTOR))) {
+                        return false;
+                    }
+                    if (record.hasKey() && record.offset() > newest.latestOffset()) {
+                        newest.put(record.key(), record.offset());
+                    }
+                }
+            } catch (DigestException e) {
+                throw new IllegalStateException("the table has room for each digest", e);
             }
+        }
+        newest.updateLatestOffset(batch.lastOffset());
+        return true;
+    }
+
+    private boolean isOversized(ByteBuffer batch) {
+        boolean exceeds = DecompressedSize.exceeds(batch, decompressedBytesMax);
+        if (exceeds) {
+            firstOversized = Math.min(
+                    firstOversized, Math.max(batch.getLong(0), view.manifest().startOffset()));
+        }
+        return exceeds;
+    }
+
+    /** The segments that begin before an offset, with neighbours together if they fit into one. */
+    private List<List<Segment>> groups(long endOffset) {
+        var groups = new ArrayList<List<Segment>>();
+        long bytes = 0;
+        for (var segment : view.manifest().segments().subList(0, view.manifest().indexOf(endOffset - 1) + 1)) {
+            bytes += segment.sizeBytes();
+            if (groups.isEmpty() || bytes > log.config().segmentSize()) {
+                groups.add(new ArrayList<>());
+                bytes = segment.sizeBytes();
+            }
+            groups.getLast().add(segment);
+        }
+        return groups;
+    }
+
+    private Segment rewrite(List<Segment> group, Transactions before) throws IOException {
+        var last = group.getLast();
+        var empty = Segment.empty(
+                group.getFirst().name().next(), before, last.times().writtenMs());
+        var aborted = new AbortedBatches(view);
+        try (var out = new SegmentWriter(view.files().directory(), empty)) {
+            for (var segment : group) {
+                try (var reader = view.files().reader(segment)) {
+                    var _ = reader.forEach(view.manifest().startOffset(), batch -> {
+                        rewrite(reader.load(batch), aborted, out);
+                        return true;
+                    });
+                }
+            }
+            if (out.segment().endOffset() < last.endOffset()) {
+                out.append(BatchBytes.endOfGap(
+                        last.endOffset(), view.manifest().epochs().at(last.endOffset() - 1)));
+            }
+            return out.finish();
+        }
+    }
+
+    private void rewrite(ByteBuffer bytes, AbortedBatches aborted, SegmentWriter out) throws IOException {
+        abortIfNeeded.run();
+        var batch = BatchBytes.parse(bytes);
+        if (aborted.contains(batch)) {
+            return;
+        }
+        boolean endsRecords = batch.isControlBatch() && out.segment().after().isOpen(batch.producerId());
+        if (batch.baseOffset() > newest.latestOffset() || endsRecords || isOversized(bytes)) {
+            out.append(bytes);
+            return;
+        }
+        boolean keepsTombstones = batch.baseOffset() > firstOversized && !batch.isControlBatch();
+        var filter = new NewestRecords(newest, nowMs, log.config().deleteRetentionMs, keepsTombstones);
+        var space = BatchBuffers.allocate(bytes.limit() + Math.max(MARGIN_BYTES, bytes.limit() / 64));
+        var kept = MemoryRecords.readableRecords(bytes)
+                .filterTo(filter, space, buffers, Integer.MAX_VALUE)
+                .outputBuffer()
+                .flip();
+        if (kept.hasRemaining()) {
+            // The retention of a tombstone must not begin while its value may still be read.
+            boolean beginsEarly =
+                    keepsTombstones && !BatchBytes.parse(kept).deleteHorizonMs().equals(batch.deleteHorizonMs());
+            out.append(beginsEarly ? bytes : kept);
         }
     }
 }

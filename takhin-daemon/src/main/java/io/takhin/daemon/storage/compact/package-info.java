@@ -1,4 +1,4 @@
-/** Decides which logs to compact and runs Kafka's cleaner on them. */
+/** Decides which logs to compact, and rewrites their segments. */
 @NullMarked
 package io.takhin.daemon.storage.compact;
 

@@ -32,13 +32,6 @@ import org.jspecify.annotations.Nullable;
 /** Validates topic configs with Kafka's own rules: names, bounds, combinations and error messages. Thread-safe. */
 public final class KafkaTopicConfigRules implements TopicConfigRules {
 
-    /**
-     * takhin's defaults that differ from Kafka's. The active segment's index files are preallocated as sparse files of
-     * the full size. With many partitions, 1 MiB instead of 10 MiB saves address space and keeps copies small. It
-     * covers 350 MB of small batches.
-     */
-    static final Map<String, String> OWN_DEFAULTS = Map.of(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG, "1048576");
-
     /** Configs that exist only for Kafka's own tests. */
     private static final Set<String> INTERNAL = LogConfig.configKeys().values().stream()
             .filter(key -> key.internalConfig)
@@ -59,15 +52,6 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
     /** Deleted files take disk space and memory until then, and count towards no other limit. */
     @Limit(of = "file.delete.delay.ms of a topic, in ms", value = "the maximum applies")
     private static final long DELETE_DELAY_MS_MAX = 3_600_000;
-
-    /** A full index makes Kafka start a new segment, and each costs files and memory. */
-    private static final int SEGMENT_BYTES_MIN = 64 << 10;
-
-    /** Size of an entry in the larger of the two indexes. */
-    private static final int INDEX_ENTRY_BYTES = 12;
-
-    /** Minimum size of an index: 85 entries. */
-    private static final int INDEX_BYTES_MIN = 1024;
 
     /** With more different configs than this, their cache starts again. */
     private static final int SHARED_MAX = 1000;
@@ -117,8 +101,7 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
     }
 
     private Defaults defaults(Map<String, String> cluster) {
-        var all = new HashMap<>(OWN_DEFAULTS);
-        all.putAll(nodeDefaults);
+        var all = new HashMap<>(nodeDefaults);
         all.putAll(cluster);
         return new Defaults(
                 Map.copyOf(cluster),
@@ -207,20 +190,10 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
                     .filter(INTERNAL::contains)
                     .findFirst()
                     .map(name -> "Unknown topic config name: " + name)
-                    .or(() -> indexProblem(configs))
                     .or(() -> zstdProblem(configs));
         } catch (KafkaException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Kafka accepts 4, with which it can't open the index, and sizes so small that each batch starts a new segment. */
-    private static Optional<String> indexProblem(Map<String, String> configs) {
-        var bytes = configs.get(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG);
-        return bytes == null || Integer.parseInt(bytes.trim()) >= INDEX_BYTES_MIN
-                ? Optional.empty()
-                : Optional.of("Invalid value " + bytes + " for configuration " + TopicConfig.SEGMENT_INDEX_BYTES_CONFIG
-                        + ": Value must be at least " + INDEX_BYTES_MIN);
     }
 
     private static Optional<String> zstdProblem(Map<String, String> configs) {
@@ -286,13 +259,13 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
 
     /** Clamps the configs that determine what a topic costs. Values that come from the defaults can be extreme. */
     private static LogConfig limited(LogConfig config) {
-        int interval = SEGMENT_BYTES_MIN / Math.max(1, config.maxIndexSize / INDEX_ENTRY_BYTES);
-        if (config.fileDeleteDelayMs <= DELETE_DELAY_MS_MAX && config.indexInterval >= interval) {
+
+        if (config.fileDeleteDelayMs <= DELETE_DELAY_MS_MAX) {
             return config;
         }
         var values = new HashMap<>(config.originals());
-        values.put(TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, Math.min(config.fileDeleteDelayMs, DELETE_DELAY_MS_MAX));
-        values.put(TopicConfig.INDEX_INTERVAL_BYTES_CONFIG, Math.max(config.indexInterval, interval));
+        values.put(TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, DELETE_DELAY_MS_MAX);
+
         return new LogConfig(values, config.overriddenConfigs);
     }
 
@@ -307,19 +280,5 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
                 ? configs.get(name)
                 : ConfigDef.convertToString(values.get(name), key.type);
         return new ConfigEntry(name, text == null ? "" : text, source, key.documentation);
-    }
-
-    /**
-     * As {@link #logConfig}, but with index files of at least {@code indexBytesMin}, for a log that was written with
-     * larger ones.
-     */
-    public LogConfig withIndexBytes(Map<String, String> configs, int indexBytesMin) {
-        var config = logConfig(configs);
-        if (config.maxIndexSize >= indexBytesMin) {
-            return config;
-        }
-        var larger = new TreeMap<>(configs);
-        larger.put(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG, String.valueOf(indexBytesMin));
-        return logConfig(larger);
     }
 }

@@ -3,31 +3,33 @@ package io.takhin.daemon.storage.config;
 import io.takhin.common.record.BatchFormat;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options of the partition logs.
  *
  * @param directory the directory of all logs, {@code <data>/logs}; owned by one process
  * @param openThreads number of logs opened in parallel at start-up
- * @param checkpointInterval how often recovery points are written; after a crash, everything after them is read again
+ * @param checkpointInterval how often manifests are written; after a crash, everything after them is read again
  * @param cleanerInterval how often compaction runs
- * @param maxTransactionTimeout maximum duration of a transaction
  * @param cleanerBufferBytes memory for the key table of compaction; 24 bytes for each key
- * @param decompressedBytesMax maximum size of one batch after decompression; larger batches are rejected, and a log
- *     that already contains one is compacted only up to it
+ * @param decompressedBytesMax maximum size of one batch after decompression; larger batches are rejected, and
+ *     compaction skips those that a log already has
  * @param scrubBytesPerSecond how fast all segments are verified in the background, 0 for never
+ * @param syncedOffsets the file outside of the directory in which a standalone node records how far its logs are
+ *     synced; null for other stores
  */
 public record StorageOptions(
         Path directory,
         int openThreads,
         Duration checkpointInterval,
         Duration cleanerInterval,
-        Duration maxTransactionTimeout,
         int cleanerBufferBytes,
         long decompressedBytesMax,
-        long scrubBytesPerSecond) {
+        long scrubBytesPerSecond,
+        @Nullable Path syncedOffsets) {
 
-    /** Kafka's defaults, except for a smaller key table and a recovery point every 30 s. */
+    /** Kafka's defaults, except for a smaller key table and a manifest every 30 s. */
     public static StorageOptions in(Path directory) {
         return new StorageOptions(
                 directory,
@@ -35,9 +37,22 @@ public record StorageOptions(
                 Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 16, 32),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(15),
-                Duration.ofMinutes(15),
                 16 << 20,
                 BatchFormat.BYTES_MAX,
-                0);
+                0,
+                null);
+    }
+
+    /** A copy for a standalone node. */
+    public StorageOptions standalone(Path newSyncedOffsets) {
+        return new StorageOptions(
+                directory,
+                openThreads,
+                checkpointInterval,
+                cleanerInterval,
+                cleanerBufferBytes,
+                decompressedBytesMax,
+                scrubBytesPerSecond,
+                newSyncedOffsets);
     }
 }

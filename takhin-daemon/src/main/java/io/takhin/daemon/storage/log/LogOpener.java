@@ -1,269 +1,152 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.file.DurableFiles;
-import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
-import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.recover.LastShutdown;
-import io.takhin.daemon.storage.recover.LogRecovery;
-import io.takhin.daemon.storage.segment.ReleasableSegments;
-import io.takhin.daemon.storage.verify.CorruptLogException;
-import io.takhin.daemon.storage.verify.PartitionDirectory;
-import io.takhin.daemon.storage.verify.SegmentFiles;
-import java.io.File;
+import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentException;
+import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.internal.FileRecords;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
-import org.apache.kafka.storage.internals.log.LazyIndex;
-import org.apache.kafka.storage.internals.log.LocalLog;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.apache.kafka.storage.internals.log.LogFileUtils;
-import org.apache.kafka.storage.internals.log.LogLoader;
-import org.apache.kafka.storage.internals.log.LogOffsetsListener;
-import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
-import org.apache.kafka.storage.internals.log.TransactionIndex;
-import org.apache.kafka.storage.internals.log.UnifiedLog;
-import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
+import org.jspecify.annotations.Nullable;
 
-/** Opens and creates logs. Thread-safe. */
-public final class LogOpener {
+/**
+ * Opens logs, in the same way after a clean shutdown, a crash or a rest. What the manifest names must exist, and it
+ * must reach the end offset that the caller expects. If so, everything else is discarded. Otherwise all that a salvage
+ * may need stays. Thread-safe.
+ *
+ * @param background runs the writeback of segments
+ */
+public record LogOpener(Time time, Executor background) {
 
-    /** Unused: {@link LogScheduler} ignores the task with this interval. */
-    private static final int PRODUCER_CHECK_INTERVAL_MS = 600_000;
-
-    /**
-     * {@code DataMachine} decides about producers. The logs keep only transactional ones, for the last stable offset
-     * and the checks of markers. Those with an open transaction do not expire.
-     */
-    private static final Duration PRODUCER_EXPIRY = Duration.ofMinutes(15);
-
-    private final StorageOptions options;
-    private final KafkaTopicConfigRules rules;
-    private final Time time;
-
-    private final BrokerTopicStats stats = new BrokerTopicStats();
-    private final ProducerStateManagerConfig producers;
-
-    public LogOpener(StorageOptions options, KafkaTopicConfigRules rules, Time time) {
-        this.options = options;
-        this.rules = rules;
-        this.time = time;
-        // The protocol handlers verify that a transaction is open on its coordinator (KIP-890).
-        this.producers = new ProducerStateManagerConfig(Math.toIntExact(PRODUCER_EXPIRY.toMillis()), false);
-    }
-
-    /** The directory that contains those of a topic's partitions. */
-    public Path directory(TopicState topic) {
-        return options.directory().resolve(topic.id().toString());
-    }
-
-    public Path directory(TopicState topic, PartitionId partition) {
-        return directory(topic).resolve(topic.name() + "-" + partition.partition());
+    /** Begins a log without records, and discards any files that it has. */
+    public Log create(LogFiles files, Supplier<LogConfig> config) throws IOException {
+        if (Files.exists(files.directory())) {
+            var _ = files.trash().take(files.directory(), 0);
+        }
+        return new Log(files, null, Manifest.EMPTY, config, time, background);
     }
 
     /**
-     * An open log and the parts that the store accesses directly.
+     * Opens a log. Damaged segments are reported to its files, and do not prevent that.
      *
-     * @param local tracks the recovery point
-     * @param epochs its file of leader epochs
-     * @param tasks its background tasks
-     * @param writeback writes segments to disk ahead of flushes
-     * @param failure whether its I/O has failed
+     * @param mayBeShort whether the caller copies the missing records before {@code endOffsetMin}
+     * @param tail null to discard the batches after the manifest
+     * @throws DamagedLogException if the manifest is damaged, or if the log ends before {@code endOffsetMin}
      */
-    public record Opened(
-            UnifiedLog log,
-            LocalLog local,
-            ReleasableSegments segments,
-            LeaderEpochFile epochs,
-            LogTasks tasks,
-            SegmentWriteback writeback,
-            LogFailure failure) {}
-
-    /**
-     * Opens a log, or creates it if it doesn't exist. {@code scheduler} runs its background tasks.
-     *
-     * @throws CorruptLogException if flushed records are missing or damaged
-     */
-    public Opened open(TopicState topic, PartitionId partition, LastShutdown lastRun, LogScheduler scheduler)
+    public Log open(
+            LogFiles files, Supplier<LogConfig> config, long endOffsetMin, boolean mayBeShort, @Nullable Tail tail)
             throws IOException {
-        var directory = directory(topic, partition);
-        var files = PartitionDirectory.list(directory);
-        LogRecovery.inspect(files, lastRun);
-        try {
-            var config = rules.logConfig(topic.configs());
-            var opened = load(files, rules.withIndexBytes(topic.configs(), indexBytes(files)), lastRun, scheduler);
-            // Kafka's metrics would add five gauges for each log to a global registry. takhin has metrics of its own.
-            opened.log.removeLogMetrics();
-            opened.log.updateConfig(config);
+        var stored = files.manifest().read();
+        var named = stored.orElse(Manifest.EMPTY);
+        var found = tail == null ? named : tail.follow(files, named, time.milliseconds());
+        if (found.endOffset() < endOffsetMin && !mayBeShort) {
+            throw new DamagedLogException(
+                    stored.isEmpty() && found.endOffset() == 0
+                            ? files.manifest().path() + " is missing, but the partition has records before offset "
+                                    + endOffsetMin
+                            : "the log in " + files.directory() + " ends at offset " + found.endOffset()
+                                    + ", but the partition has records before offset " + endOffsetMin);
+        }
+        var log = new Log(files, stored.orElse(null), found, config, time, background);
+        var tooLong = new ArrayList<Segment>();
+        for (var segment : found.segments()) {
             try {
-                LogRecovery.checkLoaded(files, lastRun, opened.log.logEndOffset());
-            } catch (IOException e) {
-                opened.log.closeQuietly();
-                throw e;
+                if (files.file(segment.name()).requireSize(segment.sizeBytes()) > segment.sizeBytes()) {
+                    tooLong.add(segment);
+                }
+            } catch (SegmentException e) {
+                var _ = files.damaged(e);
             }
-            return opened;
-        } catch (RuntimeException | InternalError e) {
-            // Thrown by Kafka, or by Java for an index of size 0 and for a write to a mapped index on a full disk.
-            throw new IOException("can't open " + directory + ": " + e.getMessage(), e);
+        }
+        for (var segment : Stream.concat(tooLong.stream(), found.active().stream())
+                .distinct()
+                .toList()) {
+            verifyEnd(log, segment);
+        }
+        if (files.damage().isEmpty() && found.endOffset() >= endOffsetMin) {
+            discard(
+                    files,
+                    files.list().stream().filter(name -> !found.names(name)).toList(),
+                    tooLong,
+                    tail != null);
+        } else if (tail != null && found.endOffset() >= endOffsetMin) {
+            removeLostTail(files, found, tooLong);
+        }
+        return log;
+    }
+
+    /** Confirms that a file is the right one before it is truncated or appended to. */
+    private static void verifyEnd(Log log, Segment segment) throws IOException {
+        try {
+            var _ = log.read(view -> {
+                try (var reader = view.files().reader(segment)) {
+                    return reader.block(reader.blockCount() - 1);
+                }
+            });
+        } catch (SegmentException e) {
+            // It has been reported, and appends begin a new segment.
         }
     }
 
-    /** As {@link UnifiedLog#create}, but with our own {@link LeaderEpochFile}. */
-    private Opened load(PartitionDirectory files, LogConfig config, LastShutdown lastRun, LogScheduler scheduler)
-            throws IOException {
-        var path = files.path();
-        Files.createDirectories(path);
-        var directory = path.toFile();
-        var name = UnifiedLog.parseTopicPartitionName(directory);
-        var failure = new LogFailure(path);
-        var epochFile = new LeaderEpochFile(path, failure);
-        var tasks = new LogTasks(scheduler);
-        var epochs = new LeaderEpochFileCache(name, epochFile, tasks);
-        rebuildMissingIndexes(files, name, config, lastRun, epochs);
-        var producerStates = producerStates(name, directory);
-        var current = new AtomicReference<Supplier<LogConfig>>(() -> config);
-        var segments = new ReleasableSegments(
-                name, () -> Objects.requireNonNull(current.get()).get(), time);
-        var offsets = new LogLoader(
-                        directory,
-                        name,
-                        config,
-                        tasks,
-                        time,
-                        failure,
-                        lastRun.clean(),
-                        segments,
-                        lastRun.startOffset(),
-                        // After a power failure the file may be empty, as its last change was not synced. Then recover
-                        // the whole log.
-                        epochs.nonEmpty() ? lastRun.recoveryPoint() : 0,
-                        epochs,
-                        producerStates,
-                        new ConcurrentHashMap<>(),
-                        false)
-                .load();
-        segments.recovered();
-        producerStates.loaded();
-        var local = new LocalLog(
-                directory,
-                config,
-                segments,
-                offsets.recoveryPoint(),
-                offsets.nextOffsetMetadata(),
-                tasks,
-                time,
-                name,
-                failure);
-        current.set(local::config);
-        // Limits the open files and mappings during start-up to the logs that are being opened.
-        segments.release(offsets.recoveryPoint(), offsets.nextOffsetMetadata().messageOffset);
-        var log = new UnifiedLog(
-                offsets.logStartOffset(),
-                local,
-                stats,
-                PRODUCER_CHECK_INTERVAL_MS,
-                epochs,
-                producerStates,
-                // No partition.metadata file, which would cost a sync: the parent directory's name is the topic id.
-                Optional.empty(),
-                false,
-                LogOffsetsListener.NO_OP_OFFSETS_LISTENER);
-        return new Opened(log, local, segments, epochFile, tasks, new SegmentWriteback(log, scheduler), failure);
+    /** Appends will use the offsets of the batches after a damaged log again, so those must never continue it. */
+    private static void removeLostTail(LogFiles files, Manifest manifest, List<Segment> tooLong) throws IOException {
+        var later = files.list().stream()
+                .filter(name -> name.baseOffset() >= manifest.endOffset())
+                .toList();
+        discard(
+                files,
+                later,
+                tooLong.stream().filter(segment -> !files.isDamaged(segment)).toList(),
+                true);
     }
 
-    private ProducerStates producerStates(TopicPartition name, File directory) throws IOException {
-        return new ProducerStates(
-                name, directory, Math.toIntExact(options.maxTransactionTimeout().toMillis()), producers, time);
-    }
-
-    /**
-     * Recovers the segments that have no offset index. Kafka's loader would do that with all their producers in memory,
-     * and would not repeat it after a crash.
-     */
-    private void rebuildMissingIndexes(
-            PartitionDirectory files,
-            TopicPartition name,
-            LogConfig config,
-            LastShutdown lastRun,
-            LeaderEpochFileCache epochs)
+    /** The removal must be durable if a later start could take the old bytes for a tail. */
+    private static void discard(LogFiles files, List<SegmentName> unnamed, List<Segment> tooLong, boolean durably)
             throws IOException {
-        var existing = files.segments();
-        // Only the loader knows which segments remain after an interrupted compaction.
-        if (files.swapping() || existing.stream().noneMatch(LogOpener::lacksIndex)) {
+
+        if (unnamed.isEmpty() && tooLong.isEmpty()) {
             return;
         }
-        var directory = files.path().toFile();
-        try (var segments = new ReleasableSegments(name, () -> config, time)) {
-            for (var each : existing.stream()
-                    .filter(segment -> Files.exists(segment.log()))
-                    .toList()) {
-                if (lacksIndex(each)) {
-                    var states = producerStates(name, directory);
-                    UnifiedLog.rebuildProducerState(
-                            states, segments, lastRun.startOffset(), each.baseOffset(), time, false, "");
-                    rebuildIndexes(each, config, states, epochs);
-                }
-                segments.add(LogSegment.open(directory, each.baseOffset(), config, time, true, 0, false, ""));
+        // A process that was killed may have left a manifest whose name is not synced, and whose predecessor names
+        // them.
+        DurableFiles.syncDirectory(files.directory());
+        for (var name : unnamed) {
+            if (files.damage().isPresent() && Files.exists(name.log(files.directory()))) {
+                files.trash().keep(name.log(files.directory()), "they were not flushed, and follow a damaged log");
             }
+            files.discard(name, 0);
+        }
+        for (var segment : tooLong) {
+            files.file(segment.name()).truncate(segment.sizeBytes(), durably);
+        }
+        if (durably) {
+            DurableFiles.syncDirectory(files.directory());
         }
     }
 
-    /**
-     * The offset index gets its name last, so that an interrupted rebuild is repeated. Otherwise nothing would notice
-     * an incomplete index of aborted transactions.
-     */
-    private void rebuildIndexes(
-            SegmentFiles files, LogConfig config, ProducerStates states, LeaderEpochFileCache epochs)
-            throws IOException {
-        long base = files.baseOffset();
-        var directory = files.log().resolveSibling("").toFile();
-        // Kafka's loader removes files with this suffix.
-        var unfinished = LogFileUtils.offsetIndexFile(directory, base, LogFileUtils.DELETED_FILE_SUFFIX);
-        Files.deleteIfExists(unfinished.toPath());
-        try (var segment = new LogSegment(
-                FileRecords.open(files.log().toFile()),
-                LazyIndex.forOffset(unfinished, base, config.maxIndexSize),
-                LazyIndex.forTime(files.timeIndex().toFile(), base, config.maxIndexSize),
-                new TransactionIndex(base, LogFileUtils.transactionIndexFile(directory, base)),
-                base,
-                config.indexInterval,
-                0,
-                time)) {
-            segment.recover(states, epochs);
-            segment.flush();
+    /** The stored manifest if its files have exactly their sizes and none follows; otherwise the log must be opened. */
+    public static Optional<Manifest> settled(LogFiles files) {
+        if (!Files.exists(files.directory())) {
+            return Optional.of(Manifest.EMPTY);
         }
-        states.takeSnapshot();
-        DurableFiles.syncDirectory(directory.toPath());
-        Files.move(unfinished.toPath(), files.offsetIndex());
-    }
-
-    private static boolean lacksIndex(SegmentFiles segment) {
-        return Files.notExists(segment.offsetIndex()) && segment.log().toFile().length() > 0;
-    }
-
-    /** Kafka can't open the last segment with smaller indexes than it has. */
-    private static int indexBytes(PartitionDirectory files) throws IOException {
-        var segments = files.segments();
-        if (segments.isEmpty()) {
-            return 0;
+        try {
+            var manifest = files.manifest().read().orElse(Manifest.EMPTY);
+            for (var segment : manifest.segments()) {
+                if (files.file(segment.name()).requireSize(0) != segment.sizeBytes()) {
+                    return Optional.empty();
+                }
+            }
+            return files.list().stream().allMatch(manifest::names) ? Optional.of(manifest) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
         }
-        var last = segments.getLast();
-        return Math.toIntExact(Math.max(bytes(last.offsetIndex()), bytes(last.timeIndex())));
-    }
-
-    private static long bytes(Path file) throws IOException {
-        return Files.exists(file) ? Files.size(file) : 0;
     }
 }

@@ -7,14 +7,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts writing growing segments to disk, so that a flush has little left to do. Only the appending thread may call.
+ * Starts writing a growing segment to disk, so that a sync has little left to do. Only the appending thread may call.
  */
 public final class SegmentWriteback {
 
@@ -33,26 +31,13 @@ public final class SegmentWriteback {
     /** Size of a page of the page cache. A page that is written before it is full would be written twice. */
     private static final int PAGE_BYTES = 4096;
 
-    private final UnifiedLog log;
     private final Start start;
     private final Executor executor;
     private final LongSupplier clockNs;
     private final AtomicBoolean writing = new AtomicBoolean();
-    private @Nullable LogSegment segment;
-    private int startedUpTo;
+    private @Nullable Path segment;
+    private long startedUpTo;
     private long startedNs;
-
-    SegmentWriteback(UnifiedLog log, LogScheduler scheduler) {
-        this(log, Writeback::start, task -> scheduler.after(0, "writeback", task), System::nanoTime);
-    }
-
-    public SegmentWriteback(UnifiedLog log, Start start, Executor executor, LongSupplier clockNs) {
-        this.log = log;
-        this.start = start;
-        this.executor = executor;
-        this.clockNs = clockNs;
-        this.startedNs = clockNs.getAsLong();
-    }
 
     /** Starts writing a part of a file to disk. */
     public interface Start {
@@ -60,32 +45,38 @@ public final class SegmentWriteback {
         void start(Path file, long from, long bytes) throws IOException;
     }
 
-    /** Called after each append. */
-    public void appended() {
-        var active = log.activeSegment();
-        if (!active.equals(segment)) {
-            segment = active;
-            startedUpTo = 0;
+    public SegmentWriteback(Start start, Executor executor, LongSupplier clockNs) {
+        this.start = start;
+        this.executor = executor;
+        this.clockNs = clockNs;
+        this.startedNs = clockNs.getAsLong();
+    }
+
+    /** Called after a file has grown from one size to another. */
+    public void appended(Path file, long bytesBefore, long bytesAfter) {
+        if (!file.equals(segment)) {
+            segment = file;
+            startedUpTo = bytesBefore / PAGE_BYTES * PAGE_BYTES;
         }
-        int end = active.size() / PAGE_BYTES * PAGE_BYTES;
+        long end = bytesAfter / PAGE_BYTES * PAGE_BYTES;
         if (isDue(end - startedUpTo) && writing.compareAndSet(false, true)) {
-            int from = startedUpTo;
+            long from = startedUpTo;
             startedUpTo = end;
             startedNs = clockNs.getAsLong();
-            executor.execute(() -> write(active, from, end - from));
+            executor.execute(() -> write(file, from, end - from));
         }
     }
 
-    private boolean isDue(int bytes) {
+    private boolean isDue(long bytes) {
         return bytes >= CHUNK_BYTES
                 || (bytes >= SMALL_CHUNK_BYTES && clockNs.getAsLong() - startedNs >= SMALL_CHUNK_AFTER_NS);
     }
 
-    private void write(LogSegment written, int from, int bytes) {
+    private void write(Path file, long from, long bytes) {
         try {
-            start.start(written.log().file().toPath(), from, bytes);
+            start.start(file, from, bytes);
         } catch (IOException e) {
-            // The next flush reports a serious error. The topic may also have been deleted.
+            // The next sync reports a serious error. The topic may also have been deleted.
             LOG.atDebug().setCause(e).log("Could not start writing a segment to disk");
         } finally {
             writing.set(false);

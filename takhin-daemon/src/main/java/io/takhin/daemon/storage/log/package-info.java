@@ -1,4 +1,4 @@
-/** One partition's log on Kafka's {@code UnifiedLog}: opening, appending, reading, truncating, flushing. */
+/** One partition's log: its manifest, and how it is appended to, read, committed and opened. */
 @NullMarked
 package io.takhin.daemon.storage.log;
 

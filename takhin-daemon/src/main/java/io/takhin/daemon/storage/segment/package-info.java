@@ -1,4 +1,4 @@
-/** Segments that hold file descriptors and memory mappings only while in use. */
+/** One segment: its description with a checksum, its indexes, and reading and writing its file. */
 @NullMarked
 package io.takhin.daemon.storage.segment;
 

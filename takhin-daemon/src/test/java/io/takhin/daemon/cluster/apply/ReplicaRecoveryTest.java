@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -23,21 +24,18 @@ import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
-import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.storage.KafkaReplicaStore;
-import io.takhin.daemon.storage.OpenLog;
+import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
-import io.takhin.daemon.storage.verify.PartitionDirectory;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.snapshot.Snapshot;
-import io.takhin.raft.snapshot.SnapshotDirectory;
-import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -55,6 +53,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +86,7 @@ class ReplicaRecoveryTest {
 
     /** A replica of a group with the Raft log that it has applied. */
     private final class Node implements RaftGroupMachine.History {
-        private final KafkaReplicaStore store;
+        private final DiskLogStore store;
         private final FailingLogs logs = new FailingLogs();
         private final Replicas replicas;
         private final DataGroup group;
@@ -107,11 +106,15 @@ class ReplicaRecoveryTest {
 
         private Node(String name, int number, Optional<Snapshot> newest) throws IOException {
             snapshot = newest;
-            store = new KafkaReplicaStore(
-                    StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()));
+            store = new DiskLogStore(StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()));
             replicas = new Replicas(logs.of(store));
             replicas.open(
-                    newest.stream().map(one -> DataGroup.imageOf(one.body())).toList(), (_, _) -> {});
+                    newest.stream().map(one -> DataGroup.imageOf(one.body())).toList(),
+                    Map.of(
+                            number,
+                            newest.map(one -> DataGroup.read(one.body()).incomplete())
+                                    .orElse(Set.of())),
+                    (_, _) -> {});
             group = new DataGroup(number, replicas, new Signals(), faults);
             newest.ifPresent(one -> group.load(one.at().index(), one.body()));
             nodes.add(this);
@@ -141,11 +144,6 @@ class ReplicaRecoveryTest {
         @Override
         public Optional<Snapshot> snapshot() {
             return snapshot;
-        }
-
-        @Override
-        public void amend(Snapshot amended) {
-            snapshot = Optional.of(amended);
         }
 
         @Override
@@ -204,19 +202,6 @@ class ReplicaRecoveryTest {
         assertDoesNotThrow(after::flush);
     }
 
-    @Test
-    void aShutdownIsNotCleanWhileALogHasNotBeenRecovered() throws IOException {
-        // Given
-        var node = damaged(TOPIC).getFirst();
-
-        // When
-        node.store.close();
-        nodes.remove(node);
-
-        // Then
-        assertFalse(Files.exists(directory.resolve("a/.clean")));
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDamagedLogIsNotTruncatedByTheNextStart(boolean repairFailed) throws IOException {
@@ -230,36 +215,11 @@ class ReplicaRecoveryTest {
         // When
         node.store.close();
         nodes.remove(node);
-        Files.deleteIfExists(directory.resolve("a/.clean"));
         var restarted = new Node("a", node.snapshot);
 
         // Then: the records after the snapshot may be removed, because the Raft log has them
         assertTrue(restarted.replicas.isOffline(BROKEN));
         assertTrue(Files.size(segment("a")) > 0.9 * before.length, "valid records follow the damage");
-    }
-
-    @Test
-    void anEmptiedSegmentWithTheRecoveryPointIsNoticedAfterAKill() throws IOException {
-        // Given
-        var node = node("a", COMPACTED);
-        node.append(BROKEN, Records.batchAt(5, "one"));
-        node.append(BROKEN, Records.batchAt(5, "two"));
-        OpenLog.of(node.store.replica(BROKEN).orElseThrow()).unified().roll();
-        node.append(BROKEN, Records.batchAt(5, "three"));
-        var first = node("b", COMPACTED);
-        first.append(BROKEN, Records.batchAt(5, "one"));
-        first.writeSnapshot();
-        node.store.close();
-        nodes.remove(node);
-        Files.delete(directory.resolve("a/.clean"));
-        PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
-        Files.write(segment("a"), new byte[0]);
-
-        // When
-        var restarted = new Node("a", first.snapshot);
-
-        // Then
-        assertTrue(restarted.replicas.isOffline(BROKEN));
     }
 
     @Test
@@ -372,12 +332,201 @@ class ReplicaRecoveryTest {
                 peer.replicas.log(BROKEN).sizeBytes(), node.replicas.log(BROKEN).sizeBytes());
     }
 
-    private Path segment(String name) {
-        return directory
-                .resolve(name)
-                .resolve(TOPIC.id().toString())
-                .resolve("orders-0")
-                .resolve("00000000000000000000.log");
+    private Path files(String name) {
+        return directory.resolve(name).resolve(TOPIC.id().toString()).resolve("orders-0");
+    }
+
+    /** The first segment. */
+    private Path segment(String name) throws IOException {
+        try (var files = Files.list(files(name))) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** A node with a snapshot of 20 batches of equal size. */
+    private Node filled(String name, TopicState topic) throws IOException {
+        var node = node(name, topic);
+        for (int n = 0; n < 20; n++) {
+            node.append(BROKEN, Records.batchAt(5, "record " + (10 + n)));
+        }
+        node.writeSnapshot();
+        return node;
+    }
+
+    /** Flips a bit in a record of a {@link #filled} node. */
+    private void flip(String name, int offset) throws IOException {
+        var bytes = Files.readAllBytes(segment(name));
+        bytes[bytes.length / 20 * (offset + 1) - 3] ^= 1;
+        Files.write(segment(name), bytes);
+    }
+
+    /** Stops node "a", changes its files, and starts it with the replay of its Raft log. */
+    private Node restart(Node node, RaftGroupMachine.Step meanwhile) throws IOException {
+        node.store.close();
+        nodes.remove(node);
+        meanwhile.run();
+        var restarted = new Node("a", node.snapshot);
+        int next = (int) node.snapshot.orElseThrow().at().index() + 1;
+        restarted.log.addAll(node.log.subList(0, next));
+        node.log.subList(next, node.log.size()).forEach(restarted::apply);
+        return restarted;
+    }
+
+    private static boolean reads(Node node, long offset) throws IOException {
+        return node.replicas.log(BROKEN).read(new ReadRequest(offset, 1, true, Isolation.READ_UNCOMMITTED))
+                instanceof Outcome.Done<?>;
+    }
+
+    private static RaftGroupMachine.Source source(Node peer) {
+        return query -> peer.group.answer(ByteBuffer.wrap(query));
+    }
+
+    private static List<Long> range(long start, long end) {
+        return LongStream.range(start, end).boxed().toList();
+    }
+
+    private static ByteBuffer trim(long offset) {
+        return DataGroup.toBytes(new DataCommand.Trim(TOPIC.id(), 0, offset));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, ''",
+        "false, ''",
+        "true, manifest",
+        "false, manifest",
+        "true, 00000000000000000000.log",
+        "false, 00000000000000000000.log"
+    })
+    void aFileThatIsDeletedOnAStoppedNodeIsRepairedAndReported(boolean compacted, String file) throws IOException {
+        // Given
+        var topic = compacted ? COMPACTED : TOPIC;
+        var node = restart(
+                filled("a", topic), () -> DurableFiles.deleteTree(files("a").resolve(file)));
+        node.group.recover(node);
+        boolean waited = node.replicas.offline().isDamaged(BROKEN);
+
+        // When
+        node.peers = List.of(source(filled("b", topic)));
+        node.group.recover(node);
+
+        // Then
+        assertTrue(waited);
+        assertEquals(range(0, 20), offsets(node));
+        assertEquals(List.of("orders-0"), faults.repaired());
+    }
+
+    @Test
+    void aRepairDoesNotNeedTheRecordsThatThePeerHasTrimmed() throws IOException {
+        // Given
+        var node = restart(filled("a", TOPIC), () -> Files.delete(segment("a")));
+        var peer = filled("b", TOPIC);
+        peer.apply(trim(5));
+
+        // When
+        node.peers = List.of(source(peer));
+        node.group.recover(node);
+
+        // Then
+        assertEquals(range(5, 20), offsets(node));
+    }
+
+    @Test
+    void anotherFailureDoesNotHideKnownDamage() throws IOException {
+        // Given
+        var node = filled("a", TOPIC);
+        flip("a", 7);
+        reads(node, 7);
+        node.replicas.offline().fail(BROKEN, new IOException("no space left on device"));
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertTrue(node.replicas.offline().isDamaged(BROKEN));
+    }
+
+    @Test
+    void damageThatARecoveryFindsKeepsTheReplicaOffline() throws IOException {
+        // Given
+        var node = filled("a", TOPIC);
+        node.replicas.offline().fail(BROKEN, new IOException("no space left on device"));
+        Files.delete(segment("a"));
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertTrue(node.replicas.offline().isDamaged(BROKEN));
+    }
+
+    @Test
+    void aLostLogWithoutRecordsNeedsNeitherAPeerNorAnOperator() throws IOException {
+        // Given
+        var before = filled("a", TOPIC);
+        before.apply(trim(20));
+        before.writeSnapshot();
+        before.append(BROKEN, Records.batch("newest"));
+        var node = restart(before, () -> DurableFiles.deleteTree(files("a")));
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertEquals(List.of(20L), offsets(node));
+    }
+
+    @Test
+    void aLogThatItsSnapshotCallsIncompleteIsCopiedWithoutAnAlarm() throws IOException {
+        // Given
+        var before = filled("a", TOPIC);
+        var peer = filled("b", TOPIC);
+        before.logs.fail(BROKEN);
+        List.of(before, peer).forEach(each -> each.append(BROKEN, Records.batchAt(5, "newest")));
+        before.writeSnapshot();
+        var node = restart(before, () -> {});
+
+        // When
+        node.peers = List.of(source(peer));
+        node.group.recover(node);
+
+        // Then
+        assertEquals(range(0, 21), offsets(node));
+        assertEquals(List.of(), faults.repaired());
+    }
+
+    @Test
+    void theLogOfAReleasedPartitionMayBeMissing() throws IOException {
+        // Given
+        var before = filled("a", TOPIC);
+        before.apply(DataGroup.toBytes(new DataCommand.Release(List.of(BROKEN))));
+        before.writeSnapshot();
+
+        // When
+        var node = restart(before, () -> DurableFiles.deleteTree(files("a")));
+
+        // Then
+        assertTrue(node.replicas.noneOffline());
+        assertEquals(Optional.empty(), node.replicas.damage(BROKEN));
+    }
+
+    @Test
+    void theOnlyReplicaTakesRecordsAfterAStartWithDamage() throws IOException {
+        // Given
+        var node = restart(filled("a", TOPIC), () -> Files.delete(segment("a")));
+        node.replicas.offline().replicatedIf(GOOD::equals);
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertInstanceOf(Outcome.Done.class, node.append(BROKEN, Records.batch("newest")));
+        assertTrue(reads(node, 20));
+        assertDoesNotThrow(node::writeSnapshot);
+        assertEquals(Set.of(BROKEN), node.store.damages().keySet());
     }
 
     /** A node with 21 records, of which some are overwritten on the disk after it has stopped, and its only peer. */
@@ -408,8 +557,7 @@ class ReplicaRecoveryTest {
         var both = damaged(TOPIC);
         var node = both.getFirst();
         assertTrue(node.replicas.offline().isDamaged(BROKEN));
-        var problem = node.replicas.offline().problem(BROKEN).orElseThrow();
-        assertFalse(problem.contains("accept-loss") || problem.contains("trim"), problem);
+
         long bytes = Files.size(segment("a"));
         node.group.recover(node);
         assertTrue(node.replicas.isOffline(BROKEN), "there is no peer");
@@ -433,7 +581,7 @@ class ReplicaRecoveryTest {
         assertEquals(21, node.end(BROKEN));
         assertArrayEquals(Files.readAllBytes(segment("b")), Files.readAllBytes(segment("a")));
         assertEquals(List.of("orders-0"), faults.repaired());
-        assertEquals(2, asked.size(), "the start offset, and one request for records");
+        assertEquals(1, asked.stream().filter(size -> size > Long.BYTES).count(), "one request for records");
     }
 
     @Test
@@ -465,107 +613,6 @@ class ReplicaRecoveryTest {
         // Then
         assertArrayEquals(before, Files.readAllBytes(segment("a")));
         assertEquals(List.of(), faults.repaired());
-    }
-
-    @Test
-    void aDamagedCompactedLogWithoutLeaderEpochsIsNotTruncated() throws IOException {
-        // Given the files after a power failure
-        var node = node("a", COMPACTED);
-        node.append(BROKEN, Records.batchAt(5, "one"));
-        node.append(BROKEN, Records.batchAt(5, "two"));
-        OpenLog.of(node.store.replica(BROKEN).orElseThrow()).unified().roll();
-        node.append(BROKEN, Records.batchAt(5, "three"));
-        node.writeSnapshot();
-        node.store.close();
-        nodes.remove(node);
-        Files.delete(directory.resolve("a/.clean"));
-        Files.write(segment("a").resolveSibling("leader-epoch-checkpoint"), new byte[0]);
-        var bytes = Files.readAllBytes(segment("a"));
-        bytes[bytes.length - 1] ^= 1;
-        Files.write(segment("a"), bytes);
-
-        // When
-        var restarted = new Node("a", node.snapshot);
-
-        // Then
-        assertTrue(restarted.replicas.offline().isDamaged(BROKEN));
-        assertArrayEquals(bytes, Files.readAllBytes(segment("a")));
-    }
-
-    @Test
-    void aDamagedFileOfLeaderEpochsIsRepaired() throws IOException {
-        // Given
-        var node = node("a", TOPIC);
-        var peer = node("b", TOPIC);
-        for (var each : List.of(node, peer)) {
-            each.append(BROKEN, Records.batchAt(5, "one"));
-            each.writeSnapshot();
-        }
-        node.store.close();
-        nodes.remove(node);
-        var epochs = segment("a").resolveSibling("leader-epoch-checkpoint");
-        var bytes = Files.readAllBytes(epochs);
-        bytes[bytes.length - 2] ^= (byte) 0x80;
-        Files.write(epochs, bytes);
-        var restarted = new Node("a", node.snapshot);
-        restarted.log.addAll(node.log);
-
-        // When
-        restarted.peers = List.of(query -> peer.group.answer(ByteBuffer.wrap(query)));
-        restarted.group.recover(restarted);
-
-        // Then
-        assertEquals(List.of("orders-0"), faults.repaired());
-        assertEquals(1, restarted.end(BROKEN));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void damageIsNoticedAfterAnInterruptedCompactionOrWithoutRecoveryPoints(boolean swapping) throws IOException {
-        // Given
-        var node = damaged(COMPACTED).getFirst();
-        node.store.close();
-        nodes.remove(node);
-        Files.writeString(swapping ? Path.of(segment("a") + ".swap") : directory.resolve("a/recovery-points"), "?");
-
-        // When
-        var restarted = new Node("a", node.snapshot);
-
-        // Then
-        assertTrue(restarted.replicas.offline().isDamaged(BROKEN));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anEmptiedSegmentOfACompactedLogIsNoticedAndSalvaged(boolean deleted) throws IOException {
-        // Given two segments, of which the first is emptied on a stopped node
-        var node = node("a", COMPACTED);
-        var peer = node("b", COMPACTED);
-        for (var each : List.of(node, peer)) {
-            each.append(BROKEN, Records.batchAt(5, "one"));
-            OpenLog.of(each.store.replica(BROKEN).orElseThrow()).unified().roll();
-            each.append(BROKEN, Records.batchAt(5, "two"));
-            each.writeSnapshot();
-        }
-        node.store.close();
-        nodes.remove(node);
-        PartitionDirectory.markCompacted(segment("a").resolveSibling("."));
-        Files.write(segment("a"), new byte[0]);
-        if (deleted) {
-            Files.delete(segment("a"));
-        }
-        var restarted = new Node("a", node.snapshot);
-        restarted.log.addAll(node.log);
-        assertTrue(restarted.replicas.isOffline(BROKEN));
-
-        // When
-        Files.createFile(segment("a").resolveSibling("salvage"));
-        restarted.peers = List.of(query -> peer.group.answer(ByteBuffer.wrap(query)));
-        restarted.group.recover(restarted);
-
-        // Then
-        assertEquals(0, offsets(restarted).getFirst());
-        assertEquals(2, restarted.end(BROKEN));
     }
 
     /** Three nodes with 20 records. Each has one damaged batch, and has noticed that. */
@@ -603,19 +650,107 @@ class ReplicaRecoveryTest {
         var advice = first.replicas.offline().problem(BROKEN).orElseThrow();
         first.group.recover(first);
         assertEquals(Optional.of(advice), first.replicas.offline().problem(BROKEN));
-        var file = Files.createFile(Path.of(advice.replaceAll(".* empty file (.*) on this node.*", "$1")));
+        assertTrue(advice.endsWith("takhin recover partition orders 0 --dry-run"), advice);
+        var shown = salvage(first, null).loss();
+        assertTrue(first.replicas.isOffline(BROKEN));
+        assertEquals(new SalvageResult(SalvageResult.Condition.INTACT, shown, ""), salvage(first, shown));
         all.forEach(node -> node.group.recover(node));
-        assertFalse(Files.exists(file));
+    }
+
+    private static SalvageResult salvage(Node node, @Nullable LogLoss accepted) throws IOException {
+        var request = RecordJson.toBytes(new ReplicaQuery.Salvage(TOPIC.id(), 0, 1, accepted));
+        source(node).query(request);
+        node.group.recover(node);
+        return RecordJson.read(source(node).query(request), SalvageResult.class, RecordJson.Unknown.REFUSE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anIntactReplicaRemovesWhatWasGivenUpAndCopiesACompactedLog(boolean compacted) throws IOException {
+        // Given
+        var salvaged = filled("a", compacted ? COMPACTED : TOPIC);
+        var intact = filled("b", compacted ? COMPACTED : TOPIC);
+        flip("a", 7);
+        var shown = salvage(salvaged, null).loss();
+        var command = DataGroup.toBytes(new DataCommand.GiveUp(BROKEN, shown.lost()));
+        salvaged.apply(command);
+        salvage(salvaged, shown);
+
+        // When
+        intact.apply(command);
+        intact.group.recover(intact);
+
+        // Then
+        assertEquals(compacted, intact.replicas.isOffline(BROKEN), "it waits for a copy");
+        intact.peers = List.of(source(salvaged));
+        intact.group.recover(intact);
+        assertEquals(19, offsets(intact).size());
+        assertEquals(offsets(salvaged), offsets(intact));
+    }
+
+    @Test
+    void aReplicaCountsAsVerifiedOnlyAfterUnknownDamageIsRepaired() throws IOException {
+        // Given
+        var node = filled("a", TOPIC);
+        flip("a", 7);
+
+        // When
+        boolean atOnce = node.group.isVerified(1);
+        node.group.recover(node);
+
+        // Then
+        assertFalse(atOnce || node.group.isVerified(1));
+        node.peers = List.of(source(filled("b", TOPIC)));
+        node.group.recover(node);
+        node.group.recover(node);
+        assertTrue(node.group.isVerified(1));
+        assertEquals(range(0, 20), offsets(node));
+    }
+
+    @Test
+    void aSalvageChangesNothingIfItWouldLoseMoreThanWasShown() throws IOException {
+        // Given
+        var node = filled("a", TOPIC);
+        flip("a", 7);
+        var shown = salvage(node, null).loss();
+        flip("a", 12);
+        var before = Files.readAllBytes(segment("a"));
+
+        // When
+        var result = salvage(node, shown);
+
+        // Then
+        assertEquals(List.of(new OffsetRange(7, 8)), shown.lost());
+        assertEquals(SalvageResult.Condition.FAILED, result.condition());
+        node.group.recover(node);
+        assertTrue(node.replicas.offline().isDamaged(BROKEN));
+        assertArrayEquals(before, Files.readAllBytes(segment("a")));
+    }
+
+    @Test
+    void theOnlyReplicaKeepsItsSegmentsForASalvageIfItsManifestIsLost() throws IOException {
+        // Given
+        var node = restart(filled("a", TOPIC), () -> Files.delete(files("a").resolve("manifest")));
+        node.replicas.offline().replicatedIf(_ -> false);
+
+        // When
+        followAdvice(List.of(node));
+
+        // Then
+        assertEquals(range(0, 20), offsets(node));
+        assertEquals(Map.of(), node.store.damages());
     }
 
     private static List<Long> offsets(Node node) throws IOException {
         assertEquals(Optional.empty(), node.replicas.offline().problem(BROKEN));
-        var read = Records.done(
-                node.replicas.log(BROKEN).read(new ReadRequest(0, 1 << 20, true, Isolation.READ_COMMITTED)));
-        var bytes = ByteBuffer.allocate(read.records().sizeBytes());
-        read.records().read(bytes, 0);
         var offsets = new ArrayList<Long>();
-        MemoryRecords.readableRecords(bytes.flip()).records().forEach(record -> offsets.add(record.offset()));
+        for (long next = node.replicas.log(BROKEN).startOffset(); next < node.end(BROKEN); ) {
+            for (var batch : MemoryRecords.readableRecords(new CatchUp(source(node), BROKEN).records(next))
+                    .batches()) {
+                batch.forEach(record -> offsets.add(record.offset()));
+                next = batch.nextOffset();
+            }
+        }
         return offsets;
     }
 
@@ -678,18 +813,14 @@ class ReplicaRecoveryTest {
 
     @Test
     void aCompactedPartitionThatANewGroupTakesOverIsCopiedBeforeTheGroupHasASnapshot() throws IOException {
-        // Given: the previous group of the partition lags on this node, and has a snapshot
+        // Given: the previous group of the partition lags on this node
         var peer = new Node("b");
         var node = new Node("a", 1, Optional.empty());
         var parent = new DataGroup(0, node.replicas, new Signals(), faults);
-        var snapshots =
-                new Snapshotter("data-0", new SnapshotDirectory(directory.resolve("data-0")), Runnable::run, () -> {});
-        snapshots.open();
-        node.replicas.incomplete().add(0, snapshots);
         peer.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 7)));
         peer.append(BROKEN, Records.batchAt(5, "one"));
         peer.log.forEach(entry -> parent.apply(3, 0, entry.duplicate()));
-        snapshots.writeNow(new LogPosition(3, 1), parent.capture());
+
         peer.append(BROKEN, Records.batchAt(5, "two"));
         var states = DataSnapshot.partitions(peer.group.image(), List.of(BROKEN))
                 .getFirst()
@@ -704,10 +835,7 @@ class ReplicaRecoveryTest {
 
         // Then
         assertEquals(List.of(0L, 1L), offsets(node));
-        assertEquals(
-                Set.of(BROKEN),
-                DataGroup.read(snapshots.newest().orElseThrow().body()).incomplete(),
-                "a restart during the copy would have restored the log from this snapshot");
+        assertEquals(List.of(), faults.repaired());
     }
 
     @Test
@@ -769,15 +897,13 @@ class ReplicaRecoveryTest {
         node.store.close();
         nodes.remove(node);
 
-        // When it is killed
-        Files.delete(directory.resolve("a/.clean"));
+        // When
         try (var store =
-                new KafkaReplicaStore(StorageOptions.in(directory.resolve("a")), new KafkaTopicConfigRules(Map.of()))) {
+                new DiskLogStore(StorageOptions.in(directory.resolve("a")), new KafkaTopicConfigRules(Map.of()))) {
             var replicas = new Replicas(store);
             var images = List.of(first, child.image());
-            replicas.open(images, (_, _) -> {});
-            images.forEach(
-                    image -> new DataGroup(image.group(), replicas, new Signals(), faults).load(image, Set.of()));
+            replicas.open(images, Map.of(), (_, _) -> {});
+            images.forEach(image -> new DataGroup(image.group(), replicas, new Signals(), faults).load(image));
 
             // Then
             assertEquals(2, replicas.log(BROKEN).endOffset());
@@ -815,18 +941,21 @@ class ReplicaRecoveryTest {
     }
 
     @Test
-    void aDamagedReplicaWithoutOthersContinuesToServeTheRest() throws IOException {
+    void theOnlyReplicaServesItsIntactRecordsButIsNotCopied() throws IOException {
         // Given
-        var node = node("a");
-        node.append(BROKEN, Records.batch("one"));
-        node.replicas.offline().replicatedIf(() -> false);
+        var node = filled("a", TOPIC);
+        node.replicas.offline().replicatedIf(GOOD::equals);
 
         // When
-        boolean repairs = node.replicas.offline().damaged(BROKEN, new DamagedLogException("damaged"));
+        flip("a", 7);
 
         // Then
-        assertFalse(repairs);
+        assertFalse(reads(node, 7));
+        assertTrue(reads(node, 8));
         assertTrue(node.replicas.noneOffline());
+        var copy = new CatchUp(source(node), BROKEN);
+        assertThrows(IOException.class, copy::requirePresent);
+        assertThrows(IOException.class, () -> copy.records(8));
     }
 
     @Test
@@ -911,7 +1040,7 @@ class ReplicaRecoveryTest {
     void aTopicThatCannotBeOpenedIsCorrectedOrDeletedWhileItIsOffline() throws IOException {
         // Given
         var node = new Node("a");
-        var broken = TOPIC.withConfigs(Map.of("segment.index.bytes", "4"));
+        var broken = TOPIC.withConfigs(Map.of("segment.bytes", "4"));
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(broken, 7)));
         assertTrue(node.replicas.isOffline(BROKEN));
         assertTrue(node.group.isWhole(), "there is nothing that a snapshot would lack");

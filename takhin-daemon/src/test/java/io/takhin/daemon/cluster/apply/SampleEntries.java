@@ -24,6 +24,7 @@ import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.port.Records;
 import java.nio.ByteBuffer;
@@ -167,6 +168,7 @@ final class SampleEntries {
                 all.size() - 1,
                 List.of(
                         new DataCommand.ShrinkProducers(5, 12),
+                        new DataCommand.GiveUp(new PartitionId(ORDERS, 0), List.of(new OffsetRange(1, 2))),
                         new DataCommand.Release(List.of(new PartitionId(ORDERS, 0))),
                         new DataCommand.Adopt(List.of(new DataSnapshot.Topic(TOPIC, 7, List.of())))));
         return all;

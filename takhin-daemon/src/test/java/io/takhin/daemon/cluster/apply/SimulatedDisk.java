@@ -10,7 +10,6 @@ import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,6 @@ public final class SimulatedDisk {
 
     private final Map<PartitionId, SimulatedFile> files = new LinkedHashMap<>();
     private final Map<String, byte[]> snapshots = new HashMap<>();
-    private final Set<String> createdFiles = new HashSet<>();
     private final Random random;
     private final Observer observer;
     private final PlantedBug bug;
@@ -73,11 +71,6 @@ public final class SimulatedDisk {
         return Optional.ofNullable(files.get(partition));
     }
 
-    /** Creates an empty file, as an operator does to request a salvage. */
-    public void create(String file) {
-        createdFiles.add(file);
-    }
-
     /** Loses all that was not synced. */
     public void lose() {
         files.values().forEach(file -> file.lose(random));
@@ -126,10 +119,6 @@ public final class SimulatedDisk {
         Map<PartitionId, SimulatedFile> files() {
             alive();
             return files;
-        }
-
-        Set<String> createdFiles() {
-            return createdFiles;
         }
 
         Random random() {

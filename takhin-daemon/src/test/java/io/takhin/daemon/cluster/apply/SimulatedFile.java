@@ -88,7 +88,7 @@ public final class SimulatedFile {
         }
         kept += random.nextInt(batches.size() - kept + 1);
         batches.subList(kept, batches.size()).clear();
-        long written = batches.isEmpty() ? first : batches.getLast().last + 1;
+        long written = Math.max(syncedEnd, batches.isEmpty() ? first : batches.getLast().last + 1);
         start = random.nextBoolean() ? start : Math.max(syncedStart, first);
         if (start > written) {
             // As Kafka does with a log that ends before its start.

@@ -2,20 +2,24 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The partition logs that one process has open on a simulated disk. */
@@ -37,10 +41,22 @@ public final class SimulatedLogs implements ReplicaStore {
 
     @Override
     public Map<PartitionId, Exception> openAll(
-            Collection<TopicState> topics, Map<PartitionId, Long> endOffsets, Progress progress) {
+            Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) {
         var failed = new LinkedHashMap<PartitionId, Exception>();
         topics.forEach(topic -> failed.putAll(openMissing(
-                topic, topic.partitions().filter(endOffsets::containsKey).toList())));
+                topic, topic.partitions().filter(offsets::containsKey).toList())));
+        open.forEach((partition, log) -> {
+            var expected = offsets.get(partition);
+            try {
+                if (log.endOffset() < expected.endOffset()) {
+                    throw new DamagedLogException(
+                            "the log ends at " + log.endOffset() + " instead of " + expected.endOffset());
+                }
+                log.revertTo(expected.endOffset());
+            } catch (IOException e) {
+                failed.put(partition, e);
+            }
+        });
         return failed;
     }
 
@@ -60,7 +76,7 @@ public final class SimulatedLogs implements ReplicaStore {
         for (var partition : partitions) {
             try {
                 if (!open.containsKey(partition)) {
-                    reopen(topic, partition);
+                    reopen(topic, partition, OffsetRange.EMPTY);
                 }
             } catch (IOException e) {
                 failed.put(partition, e);
@@ -70,7 +86,7 @@ public final class SimulatedLogs implements ReplicaStore {
     }
 
     @Override
-    public ReplicaLog reopen(TopicState topic, PartitionId partition) throws IOException {
+    public ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException {
         open.remove(partition);
         disk.access();
         if (!disk.files().containsKey(partition)) {
@@ -121,36 +137,47 @@ public final class SimulatedLogs implements ReplicaStore {
         disk.files().keySet().removeIf(partition -> partition.topicId().equals(topic.id()));
     }
 
-    @Override
-    public Optional<Path> salvageRequest(TopicState topic, PartitionId partition) {
-        return Optional.of(Path.of(request(partition)));
-    }
-
-    private static String request(PartitionId partition) {
-        return partition + "/salvage";
-    }
-
-    @Override
-    public boolean isSalvageRequested(TopicState topic, PartitionId partition) {
-        return disk.createdFiles().contains(request(partition));
-    }
-
     /** Reads may fail here, but batches are never damaged: all are kept, and missing ones are copied. */
     @Override
-    public long salvage(TopicState topic, PartitionId partition, PartitionState state, List<Batches> others)
+    public LogLoss salvage(
+            TopicState topic,
+            PartitionId partition,
+            OffsetRange offsets,
+            List<Batches> others,
+            boolean dryRun,
+            Predicate<LogLoss> accepts)
             throws IOException {
-        var log = reopen(topic, partition);
+        long end = Math.max(
+                offsets.startOffset(),
+                disk.files().getOrDefault(partition, new SimulatedFile()).end());
+        var copied = new ArrayList<ByteBuffer>();
         for (var other : others) {
-            while (log.endOffset() < state.endOffset()) {
-                var batch = other.from(log.endOffset());
-                if (!batch.hasRemaining()) {
+            while (end < offsets.endOffset()) {
+                var batch = other.from(end);
+                if (!batch.hasRemaining() || batch.getLong(0) > end) {
                     break;
                 }
-                log.appendCommitted(batch);
+                copied.add(batch);
+                end = BatchFormat.endOffsetAt(batch, 0);
             }
         }
-        disk.createdFiles().remove(request(partition));
-        return Math.max(0, state.endOffset() - log.endOffset());
+        var loss = end < offsets.endOffset()
+                ? new LogLoss(offsets.endOffset() - end, List.of(new OffsetRange(end, offsets.endOffset())), 0, 0)
+                : LogLoss.NONE;
+        if (!accepts.test(loss)) {
+            throw new IOException("more would be lost than was accepted");
+        }
+        if (!dryRun) {
+            var log = reopen(topic, partition, offsets);
+            for (var batch : copied) {
+                log.appendCommitted(batch);
+            }
+            log.skipTo(offsets.endOffset());
+            log.revertTo(offsets.endOffset());
+            log.trimTo(offsets.startOffset());
+            log.flush();
+        }
+        return loss;
     }
 
     @Override

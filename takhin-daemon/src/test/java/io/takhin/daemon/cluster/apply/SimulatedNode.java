@@ -1,9 +1,10 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.daemon.core.replica.AppendEntry;
-import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A node: its disk, and its process while it runs. */
@@ -77,13 +79,16 @@ final class SimulatedNode {
             opened.movesIf(topic -> metadata.newest().image().control().isPlaced()
                     && metadata.newest().image().topic(topic).isPresent());
             all.add(replica("metadata", metadata, mounted));
-            var images = new ArrayList<DataGroupImage>();
+            var snapshots = new ArrayList<DataSnapshot>();
             for (int number = 0; number < SimulatedCluster.DATA_GROUPS; number++) {
                 var replica = replica("data-" + number, new DataGroup(number, opened, new Signals(), faults), mounted);
-                replica.snapshotter().newest().ifPresent(snapshot -> images.add(DataGroup.imageOf(snapshot.body())));
+                replica.snapshotter().newest().ifPresent(snapshot -> snapshots.add(DataGroup.read(snapshot.body())));
                 all.add(replica);
             }
-            opened.open(images, (_, _) -> {});
+            opened.open(
+                    snapshots.stream().map(DataSnapshot::image).toList(),
+                    snapshots.stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
+                    (_, _) -> {});
             for (var replica : all) {
                 var snapshot = replica.snapshotter().newest();
                 if (snapshot.isPresent()) {
@@ -91,16 +96,14 @@ final class SimulatedNode {
                     replica.machine().load(at.index(), snapshot.get().body());
                 }
             }
-            var lacking = all.stream()
-                    .flatMap(replica ->
-                            replica.snapshotter().newest().stream().filter(_ -> replica.machine() instanceof DataGroup))
-                    .flatMap(snapshot -> DataGroup.read(snapshot.body()).incomplete().stream())
+            var lacking = snapshots.stream()
+                    .flatMap(snapshot -> snapshot.incomplete().stream())
                     .toList();
             for (var offline : opened.offline().list()) {
                 // A topic that was deleted may be placed once more by a leader that lags, without its records.
                 CommittedHistory.check(
                         !disk.isValid()
-                                || lacking.contains(offline.partition())
+                                || (lacking.contains(offline.partition()) && offline.cause() != OfflineCause.DAMAGED)
                                 || cluster.operators()
                                         .hasDeleted(offline.partition().topicId()),
                         "an intact disk lacks what was synced: " + offline);

@@ -237,11 +237,6 @@ final class SimulatedReplica implements RaftGroupMachine.History {
     }
 
     @Override
-    public void amend(Snapshot amended) throws IOException {
-        snapshotter.amend(amended);
-    }
-
-    @Override
     public long applied() {
         return state.last().index();
     }

@@ -73,7 +73,7 @@ class NodeFormatsTest {
             new ReplicaQuery.Admit("k", 2, 3, "i"),
             new ReplicaQuery.OnPartition(TOPIC, 1, new PartitionQuery.Status()),
             new ReplicaQuery.Extents(),
-            new ReplicaQuery.Hash(7, List.of(new ReplicaQuery.Extent(TOPIC, 1, 2, 3))),
+            new ReplicaQuery.Hash(7, List.of(new ReplicaQuery.Extent(TOPIC, 1, 2, 3, null, null))),
             new ReplicaQuery.TakeSnapshot(7),
             new ReplicaQuery.SnapshotProgress(8, 7, "full"),
             new JoinTicket("i", "s", 4, "c", "h", List.of("a:3")),

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.member.MembersAdd;
 import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.member.ServerDrain;
@@ -173,5 +174,17 @@ final class Commands {
                 allowEmpty ? "recover group --allow-empty" : "recover group",
                 group,
                 backend -> backend.admin().recover(request, TIMEOUT));
+    }
+
+    /** Accepts what a dry run shows. */
+    void recoverPartition(String topic, int partition) {
+        var arguments = topic + " " + partition;
+        var dryRun = new ClusterRecoverPartition.Request(topic, partition, true, null);
+        run("recover partition --dry-run", arguments, backend -> backend.admin().salvage(dryRun, TIMEOUT))
+                .map(plan -> new ClusterRecoverPartition.Request(topic, partition, false, plan.loss()))
+                .ifPresent(request -> run(
+                        "recover partition",
+                        arguments,
+                        backend -> backend.admin().salvage(request, TIMEOUT)));
     }
 }

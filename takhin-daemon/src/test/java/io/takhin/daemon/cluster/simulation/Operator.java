@@ -26,8 +26,7 @@ final class Operator {
     private static final Pattern NODE = Pattern.compile("node (\\d+)");
     private static final Pattern RECOVER = Pattern.compile("takhin recover group (data-\\d+)");
 
-    private static final Pattern SALVAGE =
-            Pattern.compile("(?:node (\\d+): )?.* create the empty file (\\S+) on this node");
+    private static final Pattern SALVAGE = Pattern.compile("takhin recover partition (\\S+) (\\d+) --dry-run");
 
     /** A salvage may lose records, so the operator waits until it has been suggested this often. */
     private static final int SALVAGE_SUGGESTIONS = 4;
@@ -83,7 +82,7 @@ final class Operator {
         }
         var advice = health.reasons().stream().map(Health.Reason::message).toList();
         follow(advice);
-        advice.forEach(text -> salvage(text, asked));
+        advice.forEach(this::salvage);
         return Optional.of("health on node " + asked.id() + " says " + advice);
     }
 
@@ -118,15 +117,10 @@ final class Operator {
         }
     }
 
-    private void salvage(String advice, SimulatedMachine asked) {
+    private void salvage(String advice) {
         var found = SALVAGE.matcher(advice);
-        if (found.lookingAt()) {
-            var machine = found.group(1) == null ? asked : cluster.machine(Integer.parseInt(found.group(1)));
-            if (suggestions.merge(machine.id() + ":" + found.group(2), 1, Integer::sum) >= SALVAGE_SUGGESTIONS) {
-                loop.note("salvage on node " + machine.id() + ": " + found.group(2));
-                cluster.count("salvage");
-                machine.disk().create(found.group(2));
-            }
+        if (found.find() && suggestions.merge(found.group(), 1, Integer::sum) >= SALVAGE_SUGGESTIONS) {
+            commands.recoverPartition(found.group(1), Integer.parseInt(found.group(2)));
         }
     }
 

@@ -82,7 +82,8 @@ class MirroredBatchesTest {
                 List.of(100L, MirroredBatches.PRODUCER_IDS + (1L << 61) + 7, TERM),
                 List.of(stored.baseOffset(), stored.producerId(), stored.partitionLeaderEpoch()));
         assertEquals(
-                new PartitionState(101, 102, Producers.NONE, false, new MirrorProgress(SOURCE_EPOCH, 55, true)),
+                new PartitionState(
+                        101, 102, Producers.NONE, false, new MirrorProgress(SOURCE_EPOCH, 55, true), LostOffsets.NONE),
                 image.partition(PARTITION));
         assertEquals(
                 image,

@@ -55,14 +55,12 @@ class KafkaTopicConfigRulesTest {
     void limitsWhatATopicCanCost() {
         // When
         var config = rules.logConfig(Map.of(
-                "segment.index.bytes", "1024",
-                "index.interval.bytes", "0",
                 "file.delete.delay.ms", "9223372036854775807",
                 "retention.ms", "77"));
 
         // Then
         assertEquals(3_600_000, config.fileDeleteDelayMs);
-        assertEquals(771, config.indexInterval);
+
         assertEquals(77, config.retentionMs);
     }
 
@@ -80,7 +78,7 @@ class KafkaTopicConfigRulesTest {
         assertEquals(Source.TOPIC, effective.get("max.message.bytes").source());
         assertEquals("1000", effective.get("retention.ms").value());
         assertEquals(Source.NODE, effective.get("retention.ms").source());
-        assertEquals("1048576", effective.get("segment.index.bytes").value());
+        assertEquals("10485760", effective.get("segment.index.bytes").value());
         assertEquals(Source.DEFAULT, effective.get("segment.index.bytes").source());
         assertEquals("delete", effective.get("cleanup.policy").value());
         assertFalse(effective.containsKey("internal.segment.bytes"));

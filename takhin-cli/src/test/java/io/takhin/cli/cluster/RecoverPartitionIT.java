@@ -1,0 +1,182 @@
+package io.takhin.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.Daemons;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code takhin recover partition} with real nodes whose records are damaged while they run. */
+@Tag("long")
+class RecoverPartitionIT {
+
+    private static final int RECORDS = 5;
+
+    @TempDir
+    private Path directory;
+
+    private final Daemons daemons = new Daemons();
+
+    @AfterEach
+    void stop() {
+        daemons.close();
+    }
+
+    @Test
+    void mergesTheValidBatchesOfAllReachableReplicas() throws IOException {
+        // Given
+        daemons.startVoters(directory, 1, 2, 3);
+        fill("3");
+        run(1, "snapshot", "create");
+        var intact = run(2, "recover", "partition", "orders", "0");
+        daemons.kill(3);
+        damage(1, 1, 2);
+        damage(2, 2, 3);
+
+        // When
+        var dryRun = daemons.cli(2);
+        dryRun.run("recover", "partition", "orders", "0", "--dry-run");
+
+        // Then
+        assertEquals("unchanged: no reachable replica of partition orders-0 is damaged\n", intact);
+        assertTrue(dryRun.err().contains("node 3 is unreachable"), dryRun.err());
+        assertLosesOffset2(2);
+        daemons.startRestored(3, directory.resolve("node-3"));
+        run(3, "wait", "in-sync");
+        run(3, "cluster", "verify");
+        assertEquals("0\n1\n3\n4\n5\n", run(3, "consume", "orders", "--from", "start", "--to", "end"));
+    }
+
+    @Test
+    void refusesWhileAReplicaIsIntact() throws IOException {
+        // Given
+        daemons.environment(Map.of("TAKHIN_STORAGE_SCRUB_RATE", "0B"));
+        daemons.startVoters(directory, 1, 2, 3);
+        fill("3");
+        run(1, "snapshot", "create");
+        damage(1, 2);
+        damage(2, 2);
+
+        // When
+        var cli = daemons.cli(1);
+        var code = cli.run("recover", "partition", "orders", "0", "--yes");
+
+        // Then
+        assertEquals(ExitCode.REFUSED, code, cli.out() + cli.err());
+        assertTrue(cli.err().contains("node 3 has an intact replica"), cli.err());
+        assertEquals(ExitCode.NOT_FOUND, daemons.cli(1).run("recover", "partition", "orders", "1"));
+    }
+
+    @Test
+    void recoversTheOnlyReplicaOfACluster() throws IOException {
+        // Given
+        daemons.startVoters(directory, 1);
+        fill("1");
+        run(1, "snapshot", "create");
+
+        // When
+        damage(1, 2);
+
+        // Then
+        assertLosesOffset2(1);
+        // A new node gets the lost record from the Raft log.
+        daemons.startNewcomer(2, directory.resolve("node-2"));
+        run(1, "add-voter", "2", daemons.raft(2));
+        run(2, "wait", "in-sync");
+        run(2, "cluster", "verify");
+    }
+
+    @Test
+    void theLastNodeIsRepairedBeforeTheOtherOneIsRemoved() throws IOException {
+        // Given
+        daemons.environment(Map.of("TAKHIN_STORAGE_SCRUB_RATE", "0B"));
+        daemons.startVoters(directory, 1, 2);
+        fill("2");
+        run(1, "snapshot", "create");
+        damage(1, 2);
+
+        // When
+        run(1, "remove-server", "2", "--yes");
+
+        // Then
+        assertEquals("0\n1\n2\n3\n4\n", run(1, "consume", "orders", "--from", "start", "--to", "end"));
+    }
+
+    @Test
+    void recoversTheLogOfAStandaloneNode() throws IOException {
+        // Given
+        daemons.startStandalone(1, directory.resolve("node-1"));
+        fill("1");
+
+        // When
+        damage(1, 2);
+
+        // Then
+        assertLosesOffset2(1);
+        run(1, "health");
+        var log = Files.readString(directory.resolve("node-1.log"));
+        assertEquals(
+                1,
+                log.lines()
+                        .filter(line -> line.contains("cluster.recover-partition") && line.contains("orders-0"))
+                        .count(),
+                log);
+    }
+
+    private void assertLosesOffset2(int node) {
+        assertEquals(
+                "dry run: would recover partition orders-0, losing 1 offset (2)\n",
+                run(node, "recover", "partition", "orders", "0", "--dry-run"));
+        assertEquals(ExitCode.REFUSED, daemons.cli(node).run("recover", "partition", "orders", "0"), "it asks");
+        var health = daemons.cli(node);
+        assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "-o", "json"));
+        assertTrue(health.out().contains("takhin recover partition orders 0 --dry-run"), health.out());
+        assertEquals(
+                "recovered partition orders-0, losing 1 offset (2)\n",
+                run(node, "recover", "partition", "orders", "0", "--yes"));
+        produce(RECORDS);
+        assertEquals("0\n1\n3\n4\n5\n", run(node, "consume", "orders", "--from", "start", "--to", "end"));
+    }
+
+    private void fill(String replicas) {
+        run(1, "topic", "create", "orders", "-p", "1", "-r", replicas);
+        IntStream.range(0, RECORDS).forEach(this::produce);
+    }
+
+    private void produce(int value) {
+        var cli = daemons.cli(1).in(value + "\n");
+        assertEquals(ExitCode.OK, cli.run("produce", "orders"), cli::err);
+    }
+
+    /** Overwrites the last byte of some batches. */
+    private void damage(int node, int... offsets) throws IOException {
+        try (var files = Files.walk(directory.resolve("node-" + node).resolve("logs"));
+                var segment = FileChannel.open(
+                        files.filter(file -> file.endsWith("orders-0/00000000000000000000.log"))
+                                .findFirst()
+                                .orElseThrow(),
+                        StandardOpenOption.WRITE)) {
+            for (int offset : offsets) {
+                segment.write(ByteBuffer.wrap(new byte[] {85}), segment.size() / RECORDS * (offset + 1) - 1);
+            }
+        }
+    }
+
+    private String run(int node, String... words) {
+        var cli = daemons.cli(node);
+        assertEquals(ExitCode.OK, cli.run(words), () -> cli.out() + cli.err());
+        return cli.out();
+    }
+}

@@ -1,0 +1,241 @@
+package io.takhin.daemon.cluster.admin;
+
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
+import io.takhin.common.admin.topic.Change;
+import io.takhin.common.error.AdminError;
+import io.takhin.common.error.Applied;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.apply.SalvageResult;
+import io.takhin.daemon.cluster.apply.SalvageResult.Condition;
+import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
+import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.daemon.port.log.SalvageRequest;
+import io.takhin.raft.RaftMember;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Salvages a partition on an operator's request. Each reachable replica verifies its records and determines what its
+ * salvage would lose. That differs, because each has the records after its own snapshot in its Raft log. The one that
+ * loses least is salvaged, and the others then repair themselves from it. Blocks the caller.
+ */
+record PartitionSalvage(
+        int nodeId, RaftGroupIds ids, MetadataClient metadata, DataGroupLocations locations, Peers peers) {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Comparator<LogLoss> LEAST = Comparator.comparingLong(LogLoss::lostOffsets)
+            .thenComparingInt(LogLoss::lostTransactions)
+            .thenComparingLong(LogLoss::unverifiedOffsets);
+
+    private record Replica(UUID group, RaftMember node, SalvageResult result) {
+        boolean is(Condition condition) {
+            return result.condition() == condition;
+        }
+    }
+
+    ClusterRecoverPartition.Reply run(ClusterRecoverPartition.Request asked, Duration timeout) {
+        long deadline = peers.time().nanoTime() + timeout.toNanos();
+        metadata.refresh(timeout);
+        var request = SalvageRequest.of(asked, metadata.image());
+        var applied = Applied.NO;
+        try {
+            var unreachable = new ArrayList<String>();
+            var chosen = choose(request, examine(request, unreachable, deadline));
+            if (chosen.isEmpty()) {
+                return request.reply(Change.UNCHANGED, LogLoss.NONE, unreachable);
+            }
+            var loss = chosen.get().result.loss();
+            if (!request.dryRun()) {
+                request.requireAccepted(loss);
+                applied = Applied.UNKNOWN;
+                giveUp(request, chosen.get(), deadline);
+                loss = salvage(request, chosen.get(), deadline);
+                awaitOnline(request.partition(), LocatedRaftGroup::leader, deadline);
+                awaitOnline(request.partition(), this::reader, deadline);
+            }
+            return request.reply(Change.CHANGED, loss, unreachable);
+        } catch (TimeoutException e) {
+            throw new TakhinException(
+                    new AdminError(
+                            ErrorCode.DEADLINE,
+                            "timed out waiting for the replicas of partition " + request.name(),
+                            true,
+                            applied,
+                            "see takhin health, or allow more time with --timeout"),
+                    e);
+        }
+    }
+
+    /** The replicas that have the partition. During a handover, they may be those of its next data group. */
+    private List<Replica> examine(SalvageRequest request, List<String> unreachable, long deadline)
+            throws TimeoutException {
+        var next = Optional.ofNullable(metadata.control().placement().handoverStep())
+                .filter(step -> step.partitions().contains(request.partition()))
+                .flatMap(step -> locate(step.to()));
+        var query = query(request, null);
+        for (var group : Stream.concat(next.stream(), assigned(request.partition()).stream())
+                .toList()) {
+            unreachable.clear();
+            for (var node : group.members()) {
+                // All replicas work at the same time.
+                var _ = peers.queryLater(group.id(), node, query, Duration.ZERO);
+            }
+            var replicas = new ArrayList<Replica>();
+            for (var node : group.members()) {
+                result(group.id(), node, query, deadline)
+                        .ifPresentOrElse(
+                                result -> replicas.add(new Replica(group.id(), node, result)),
+                                () -> unreachable.add(String.valueOf(node.id())));
+            }
+            replicas.removeIf(replica -> replica.is(Condition.ABSENT));
+            if (!replicas.isEmpty()) {
+                return replicas;
+            }
+        }
+        throw TakhinException.of(ErrorCode.REFUSED, "no reachable node has a replica of partition " + request.name())
+                .withHint("see takhin health");
+    }
+
+    /** The replica to salvage; empty if all are intact. */
+    private static Optional<Replica> choose(SalvageRequest request, List<Replica> replicas) {
+        for (var replica : replicas) {
+            if (replica.is(Condition.FAILED)) {
+                throw request.failure("node " + replica.node.id() + ": " + replica.result.problem(), Applied.NO);
+            }
+        }
+        var intact = replicas.stream()
+                .filter(replica -> replica.is(Condition.INTACT))
+                .toList();
+        // The only voter stays online, so it does not repair itself from an intact learner.
+        var best = replicas.stream()
+                .filter(replica -> intact.isEmpty() || replica.is(Condition.DAMAGED))
+                .min(Comparator.comparing(replica -> replica.result.loss(), LEAST));
+        if (best.isEmpty() && intact.size() < replicas.size()) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "node " + intact.getFirst().node.id() + " has an intact replica of partition "
+                                    + request.name())
+                    .withHint("the other replicas repair themselves from it: see takhin health");
+        }
+        return best;
+    }
+
+    /** Records the loss before any replica has it, so that none can stay different after a crash. */
+    private void giveUp(SalvageRequest request, Replica replica, long deadline) throws TimeoutException {
+        var lost = replica.result.loss().lost();
+        if (!lost.isEmpty()) {
+            var command = DataGroup.toBytes(new DataCommand.GiveUp(request.partition(), lost));
+            var timeout = Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()));
+            var _ = await(locations.client(ids.number(replica.group)).command(command, timeout), deadline)
+                    .filter(Outcome.Done.class::isInstance)
+                    .orElseThrow(() -> request.failure("its data group has not recorded the loss", Applied.UNKNOWN));
+        }
+    }
+
+    private LogLoss salvage(SalvageRequest request, Replica replica, long deadline) throws TimeoutException {
+        var node = "node " + replica.node.id();
+        var result = result(replica.group, replica.node, query(request, replica.result.loss()), deadline)
+                .orElseThrow(() -> request.failure(node + " is unreachable", Applied.UNKNOWN));
+        if (result.condition() != Condition.INTACT) {
+            throw request.failure(
+                    node + (result.problem().isEmpty() ? " no longer has it" : ": " + result.problem()),
+                    Applied.UNKNOWN);
+        }
+        return result.loss();
+    }
+
+    /** The member that serves the reads of this node's clients. */
+    private Optional<RaftMember> reader(LocatedRaftGroup group) {
+        return group.members().stream()
+                .filter(member -> member.id() == nodeId)
+                .findFirst()
+                .or(group::leader);
+    }
+
+    /** Waits until the replica of one member of the partition's data group is online. */
+    private void awaitOnline(PartitionId id, Function<LocatedRaftGroup, Optional<RaftMember>> member, long deadline)
+            throws TimeoutException {
+        var query = new ReplicaQuery.StartOffset(id.topicId(), id.partition());
+        for (long start = -1; start < 0; ) {
+            var answer = CompletableFuture.supplyAsync(
+                            () -> assigned(id), peers.time().after(POLL_INTERVAL))
+                    .thenCompose(found -> found.flatMap(
+                                    group -> member.apply(group).map(node -> peers.query(group.id(), node, query)))
+                            .orElseGet(() -> CompletableFuture.failedFuture(new IOException("no leader"))));
+            start = await(answer, deadline)
+                    .map(bytes -> ByteBuffer.wrap(bytes).getLong())
+                    .orElse(-1L);
+        }
+    }
+
+    private Optional<LocatedRaftGroup> assigned(PartitionId id) {
+        return metadata.image()
+                .topic(id.topicId())
+                .flatMap(topic -> locate(topic.groups().get(id.partition())));
+    }
+
+    private Optional<LocatedRaftGroup> locate(int number) {
+        return locations.groups().stream()
+                .filter(group -> group.name().equals(RaftGroupIds.dataName(number)))
+                .findFirst();
+    }
+
+    private ReplicaQuery.Salvage query(SalvageRequest request, @Nullable LogLoss accepted) {
+        return new ReplicaQuery.Salvage(
+                request.topic().id(),
+                request.partition().partition(),
+                peers.time().nanoTime(),
+                accepted);
+    }
+
+    /** Repeats a request until it has been served; empty if the node does not answer. */
+    private Optional<SalvageResult> result(UUID group, RaftMember node, ReplicaQuery.Salvage query, long deadline)
+            throws TimeoutException {
+        while (true) {
+            var result = await(peers.queryLater(group, node, query, POLL_INTERVAL), deadline)
+                    .map(json -> RecordJson.read(json, SalvageResult.class, RecordJson.Unknown.IGNORE));
+            if (result.isEmpty() || result.get().condition() != Condition.PENDING) {
+                return result;
+            }
+        }
+    }
+
+    /** The answer of a node; empty if the request has failed. */
+    private <T> Optional<T> await(CompletableFuture<T> answer, long deadline) throws TimeoutException {
+        try {
+            return Optional.of(peers.time()
+                    .get(
+                            answer,
+                            Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()))));
+        } catch (ExecutionException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TimeoutException("interrupted");
+        }
+    }
+}

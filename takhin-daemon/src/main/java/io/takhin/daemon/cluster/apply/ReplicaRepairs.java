@@ -1,0 +1,165 @@
+package io.takhin.daemon.cluster.apply;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.SalvageResult.Condition;
+import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.raft.apply.RaftGroupMachine;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The repairs of a data group's replicas on this node, and the salvages that operators request. One thread at a time
+ * runs both, so they never change a log at once. Only {@link #poll} and {@link #isVerified} are thread-safe.
+ */
+final class ReplicaRepairs {
+
+    /** Maximum number of records of a partition that is recovered first. */
+    private static final int SMALL_RECORDS = 100_000;
+
+    /** With more requests, the oldest one is forgotten; it starts again if it is repeated. */
+    private static final int REQUESTS_MAX = 64;
+
+    private static final SalvageResult PENDING = SalvageResult.of(Condition.PENDING);
+
+    private final Supplier<DataGroupImage> newest;
+    private final Replicas replicas;
+    private final ReplicaCopies copies;
+    private final FaultHandler faults;
+    private final Map<PartitionId, ReplicaRepair> repairs = new HashMap<>();
+
+    /** Guarded by {@code this}. */
+    private final SequencedMap<ReplicaQuery.Salvage, SalvageResult> requests = new LinkedHashMap<>();
+
+    /** The occasions for which a verification of all records was last requested and completed. */
+    private volatile long verificationWanted = -1;
+
+    private volatile long verificationDone = -1;
+
+    ReplicaRepairs(Supplier<DataGroupImage> newest, Replicas replicas, ReplicaCopies copies, FaultHandler faults) {
+        this.newest = newest;
+        this.replicas = replicas;
+        this.copies = copies;
+        this.faults = faults;
+    }
+
+    /** Queues a request for the next {@link #run} unless it is known, and returns its result so far. */
+    synchronized SalvageResult poll(ReplicaQuery.Salvage request) {
+        var result = requests.computeIfAbsent(request, _ -> PENDING);
+        if (requests.size() > REQUESTS_MAX) {
+            requests.pollFirstEntry();
+        }
+        return result;
+    }
+
+    /** Whether all records were read for an occasion. If not, the next {@link #run} does that. */
+    boolean isVerified(long occasion) {
+        verificationWanted = occasion;
+        return verificationDone == occasion;
+    }
+
+    /** Damage that this finds takes the replica offline. It is repeated until it finds none. */
+    private void verify() {
+        long occasion = verificationWanted;
+        var image = newest.get();
+        if (occasion != verificationDone
+                && image.partitions().filter(id -> replicas.owns(image, id)).allMatch(this::isIntact)) {
+            verificationDone = occasion;
+        }
+    }
+
+    private boolean isIntact(PartitionId id) {
+        try {
+            var log = replicas.online(id);
+            return !copies.hasEnded()
+                    && log.isPresent()
+                    && log.get().findDamage().isEmpty();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private synchronized List<ReplicaQuery.Salvage> pending() {
+        return requests.keySet().stream()
+                .filter(request -> PENDING.equals(requests.get(request)))
+                .toList();
+    }
+
+    private synchronized void complete(ReplicaQuery.Salvage request, SalvageResult result) {
+        requests.replace(request, result);
+    }
+
+    /** Tries to recover the offline partitions, and then serves the pending requests. Blocks. */
+    void run(Set<PartitionId> offline, RaftGroupMachine.History history) {
+        repairs.keySet().retainAll(offline);
+        // Small partitions come first, so that they don't wait for the copy of a large one.
+        var bySize =
+                offline.stream().filter(id -> !replicas.isEnding(id)).collect(Collectors.partitioningBy(this::isSmall));
+        List.of(bySize.get(true), bySize.get(false)).forEach(batch -> recover(batch, history));
+        if (offline.isEmpty()) {
+            verify();
+        }
+        for (var request : pending()) {
+            try {
+                complete(request, serve(request, history));
+            } catch (IOException | RuntimeException e) {
+                complete(
+                        request,
+                        new SalvageResult(
+                                Condition.FAILED, LogLoss.NONE, Objects.toString(e.getMessage(), e.toString())));
+            }
+        }
+    }
+
+    private boolean isSmall(PartitionId id) {
+        var state = newest.get().partition(id);
+        return state.endOffset() - state.startOffset() <= SMALL_RECORDS;
+    }
+
+    private void recover(List<PartitionId> offline, RaftGroupMachine.History history) {
+        if (!offline.isEmpty()) {
+            new ReplicaRecovery(newest, replicas, history, this::repair).run(offline);
+        }
+    }
+
+    private ReplicaRepair repair(PartitionId id) {
+        return repairs.computeIfAbsent(id, _ -> new ReplicaRepair(id, newest, replicas, copies, faults));
+    }
+
+    private SalvageResult serve(ReplicaQuery.Salvage request, RaftGroupMachine.History history) throws IOException {
+        var id = new PartitionId(request.id(), request.partition());
+        var image = newest.get();
+        if (!image.has(id) || !replicas.owns(image, id) || replicas.isEnding(id)) {
+            return SalvageResult.of(Condition.ABSENT);
+        }
+        var online = replicas.online(id);
+        if (online.isPresent() && online.get().findDamage().isEmpty()) {
+            return SalvageResult.of(Condition.INTACT);
+        }
+        var accepted = request.accepted();
+        if (accepted == null) {
+            var loss =
+                    repair(id).preview(image.topic(id.topicId()).orElseThrow().topic(), history);
+            return new SalvageResult(replicas.isOffline(id) ? Condition.OFFLINE : Condition.DAMAGED, loss, "");
+        }
+        // Between two entries, so that no append is in progress.
+        history.exclusively(() -> replicas.online(id)
+                .flatMap(ReplicaLog::damage)
+                .ifPresent(damage -> replicas.offline().fail(id, new DamagedLogException(damage))));
+        var loss = repair(id)
+                .accepting(accepted, () -> recover(replicas.isOffline(id) ? List.of(id) : List.of(), history));
+        var problem = replicas.offline().problem(id).or(() -> replicas.damage(id));
+        return new SalvageResult(problem.isEmpty() ? Condition.INTACT : Condition.FAILED, loss, problem.orElse(""));
+    }
+}

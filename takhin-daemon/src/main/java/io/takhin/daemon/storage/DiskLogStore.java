@@ -1,0 +1,540 @@
+package io.takhin.daemon.storage;
+
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LostOffsets;
+import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.file.ProcessLimits;
+import io.takhin.daemon.port.PartitionScans;
+import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.daemon.port.log.PartitionLog;
+import io.takhin.daemon.port.log.PartitionTable;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.storage.compact.Compactor;
+import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
+import io.takhin.daemon.storage.config.StorageOptions;
+import io.takhin.daemon.storage.digest.LogHasher;
+import io.takhin.daemon.storage.log.Log;
+import io.takhin.daemon.storage.log.LogFiles;
+import io.takhin.daemon.storage.log.LogOpener;
+import io.takhin.daemon.storage.log.Manifest;
+import io.takhin.daemon.storage.log.ManifestFile;
+import io.takhin.daemon.storage.log.SharedSyncs;
+import io.takhin.daemon.storage.log.Trash;
+import io.takhin.daemon.storage.repair.IntactBatches;
+import io.takhin.daemon.storage.repair.LogRebuild;
+import io.takhin.daemon.storage.repair.RebuildTarget;
+import io.takhin.daemon.storage.repair.UnverifiedBatches;
+import io.takhin.daemon.storage.segment.SegmentName;
+import io.takhin.daemon.storage.validate.AppendValidator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Time;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The partition logs of a node, for both backends:
+ *
+ * <pre>
+ * [logs]/[topicId]/[topic]-[p]/manifest          what the log should contain, {@link ManifestFile}
+ * [logs]/[topicId]/[topic]-[p]/[offset].log      record batches in Kafka's format, and their indexes, {@link SegmentName}
+ * [logs]/.trash/                                 what is being deleted
+ * </pre>
+ *
+ * Calling threads must not be interrupted: Java closes a file when an interrupted thread accesses it.
+ */
+public final class DiskLogStore implements ReplicaStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskLogStore.class);
+
+    private static final int BACKGROUND_THREADS = 3;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Map<PartitionId, LogSlot> logs = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService background;
+    private final SharedSyncs sync;
+    private final StoreParts parts;
+    private final Compactor compactor;
+    private final LogMaintenance maintenance;
+    private volatile boolean keepsTails;
+    private volatile boolean wasEmpty;
+
+    /** Creates a store for the directory of a stopped node. Nothing is read from disk before {@link #open}. */
+    public DiskLogStore(StorageOptions options, KafkaTopicConfigRules rules) {
+        this(options, rules, PartitionTable.onHeap());
+    }
+
+    /** Creates a store that keeps the summaries of its resting logs in a table, and closes that with itself. */
+    public DiskLogStore(StorageOptions options, KafkaTopicConfigRules rules, PartitionTable table) {
+        this(
+                options,
+                rules,
+                table,
+                openMax(ProcessLimits.read()),
+                Time.SYSTEM,
+                new ScheduledThreadPoolExecutor(
+                        BACKGROUND_THREADS,
+                        Thread.ofPlatform().daemon().name("takhin-log-", 0).factory(),
+                        new ThreadPoolExecutor.DiscardPolicy()));
+    }
+
+    /** The function {@code openMax} gives the number of logs that may be open from the number of all. */
+    DiskLogStore(
+            StorageOptions options,
+            KafkaTopicConfigRules rules,
+            PartitionTable table,
+            IntUnaryOperator openMax,
+            Time time,
+            ScheduledExecutorService background) {
+        this.background = background;
+        this.sync = new SharedSyncs(options.directory());
+        var synced = new SyncedOffsets(options.syncedOffsets());
+        this.parts = new StoreParts(
+                options,
+                rules,
+                new AppendValidator(options.decompressedBytesMax(), time),
+                table,
+                new LogOpener(time, background),
+                new OpenLogs(sync, synced, () -> openMax.applyAsInt(logs.size()), time),
+                synced,
+                new Trash(options.directory(), time),
+                new DamageReports(),
+                new LogHasher(options.decompressedBytesMax(), options.cleanerBufferBytes()),
+                () -> keepsTails,
+                time);
+        this.compactor = new Compactor(options, time);
+        this.maintenance = new LogMaintenance(parts, logs.values(), compactor);
+        rules.follow(() -> logs.values().forEach(LogSlot::reconfigure));
+    }
+
+    private static IntUnaryOperator openMax(ProcessLimits limits) {
+        return partitions -> limits.openLogsMax(Runtime.getRuntime().maxMemory(), partitions);
+    }
+
+    @Override
+    public boolean hasLogs() throws IOException {
+        var directory = parts.options().directory();
+        return Files.isDirectory(directory) && !directories(directory).isEmpty();
+    }
+
+    /** Says so if the directory was empty at the start although partitions have records. */
+    public Optional<String> lostDirectory() {
+        return wasEmpty
+                ? Optional.of(parts.options().directory()
+                        + " was empty when the node started, although its partitions have records")
+                : Optional.empty();
+    }
+
+    @Override
+    public void open(Collection<TopicState> topics, Progress progress) throws IOException {
+        keepsTails = true;
+        begin();
+        var known = topics.stream().map(TopicState::id).collect(Collectors.toSet());
+        removeStrays(known);
+        parts.synced().open(id -> known.contains(id.topicId()));
+        for (var topic : topics) {
+            topic.partitions()
+                    .forEach(id -> add(topic, id, parts.synced().get(id).offsets()));
+        }
+        for (var failure : checkAll(LogSlot.End.AT_LEAST, parts.table().wasIntact(), progress)
+                .values()) {
+            if (!(failure instanceof DamagedLogException)) {
+                throw new IOException("can't open a log: " + failure, failure);
+            }
+        }
+        // On a full disk this fails, and the records can still be read.
+        maintenance.checkpoint();
+        if (PartitionScans.areFew(logs.size()) || !parts.table().wasIntact()) {
+            sync.syncEnds(logs.size(), logs.values().stream().map(slot -> parts.files(slot.topic(), slot.id())));
+        }
+        maintenance.start(background);
+    }
+
+    @Override
+    public Map<PartitionId, Exception> openAll(
+            Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress)
+            throws IOException {
+        begin();
+        var failures = new HashMap<PartitionId, Exception>();
+        for (var topic : topics) {
+            var here = topic.partitions().filter(offsets::containsKey).toList();
+            here.forEach(id -> add(topic, id, offsets.getOrDefault(id, OffsetRange.EMPTY)));
+            failures.putAll(place(topic, here));
+        }
+        failures.putAll(checkAll(LogSlot.End.EXACT, true, progress));
+        maintenance.start(background);
+        return failures;
+    }
+
+    private void begin() throws IOException {
+        DurableFiles.createDirectories(parts.options().directory());
+        DurableFiles.syncParent(parts.options().directory());
+        parts.trash().open();
+    }
+
+    private LogSlot add(TopicState topic, PartitionId id, OffsetRange offsets) {
+        return logs.computeIfAbsent(id, _ -> new LogSlot(parts, topic, id, offsets));
+    }
+
+    /**
+     * Compares the logs with their files. Among many, those with a summary of the expected offsets may be left to their
+     * first use or the background inspection, since what the summary answers is true whatever the files contain.
+     */
+    private Map<PartitionId, Exception> checkAll(LogSlot.End end, boolean mayDefer, Progress progress)
+            throws IOException {
+        wasEmpty = !hasLogs()
+                && logs.values().stream()
+                        .anyMatch(slot ->
+                                slot.offsets().endOffset() > slot.offsets().startOffset());
+        lostDirectory()
+                .ifPresent(problem -> LOG.atError()
+                        .addKeyValue("problem", problem)
+                        .log("All partition logs are missing; those that other nodes have are copied"));
+        boolean defers = mayDefer && !wasEmpty && !PartitionScans.areFew(logs.size());
+        var due = logs.values().stream()
+                .filter(slot -> !defers
+                        || slot.summary()
+                                .filter(summary ->
+                                        !keepsTails || summary.offsets().endOffset() > 0)
+                                .isEmpty())
+                .toList();
+        var failures = new ConcurrentHashMap<PartitionId, Exception>();
+        var done = new AtomicInteger();
+        ParallelTasks.run(parts.options().openThreads(), "open", due, slot -> {
+            try {
+                slot.check(end);
+            } catch (IOException | RuntimeException e) {
+                failures.put(slot.id(), e);
+            }
+            progress.opened(done.incrementAndGet(), due.size());
+        });
+        if (parts.table().size()
+                > logs.values().stream()
+                        .filter(slot -> slot.rests() && slot.offsets().endOffset() > 0)
+                        .count()) {
+            parts.table().retain(logs::containsKey);
+        }
+        return failures;
+    }
+
+    @Override
+    public void removeStrays(Collection<TopicId> known) throws IOException {
+        var names = known.stream().map(TopicId::toString).collect(Collectors.toSet());
+        for (var topic : directories(parts.options().directory())) {
+            if (!names.contains(String.valueOf(topic.getFileName()))) {
+                parts.trash().keep(topic, "they belong to no topic; to keep them, stop the daemon and move them back");
+            }
+        }
+    }
+
+    /** The directories of topics, without the trash and whatever else a volume has. */
+    private static List<Path> directories(Path parent) throws IOException {
+        try (var entries = Files.list(parent)) {
+            return entries.filter(entry -> !String.valueOf(entry.getFileName()).startsWith(".")
+                            && !entry.endsWith("lost+found")
+                            && Files.isDirectory(entry))
+                    .toList();
+        }
+    }
+
+    @Override
+    public void create(TopicState topic) {
+        topic.partitions().forEach(id -> add(topic, id, OffsetRange.EMPTY));
+    }
+
+    @Override
+    public Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions) {
+        try {
+            // An unusable config is reported before the first record.
+            var _ = parts.rules().logConfig(topic.configs());
+        } catch (RuntimeException e) {
+            return partitions.stream().collect(Collectors.toMap(id -> id, _ -> e));
+        }
+        partitions.forEach(id -> add(topic, id, OffsetRange.EMPTY).configure(topic));
+        return Map.of();
+    }
+
+    @Override
+    public void configure(TopicState topic) {
+        topic.partitions().forEach(id -> find(id).ifPresent(slot -> slot.configure(topic)));
+    }
+
+    Optional<LogSlot> find(PartitionId partition) {
+        return Optional.ofNullable(logs.get(partition));
+    }
+
+    @Override
+    public Optional<PartitionLog> log(PartitionId partition) {
+        return find(partition).map(LazyLog::new);
+    }
+
+    @Override
+    public Optional<ReplicaLog> replica(PartitionId partition) {
+        return find(partition).map(LazyLog::new);
+    }
+
+    @Override
+    public Set<PartitionId> partitions() {
+        return Set.copyOf(logs.keySet());
+    }
+
+    @Override
+    public Collection<PartitionId> openPartitions() {
+        return parts.open().list().stream().map(Log::id).toList();
+    }
+
+    @Override
+    public Map<PartitionId, Exception> flush(Collection<PartitionId> partitions) {
+        return parts.open()
+                .commit(partitions.stream()
+                        .flatMap(id -> find(id).flatMap(LogSlot::ifOpen).stream())
+                        .toList());
+    }
+
+    @Override
+    public void syncStartOffsets() throws IOException {
+        requireNone(parts.open()
+                .commit(log -> log.manifest().startOffset()
+                        > parts.synced().get(log.id()).offsets().startOffset()));
+    }
+
+    private static void requireNone(Map<PartitionId, Exception> failures) throws IOException {
+        var failure = failures.values().stream().findAny();
+        if (failure.isPresent()) {
+            throw new IOException(
+                    "can't store the manifest of a log: " + failure.get().getMessage(), failure.get());
+        }
+    }
+
+    @Override
+    public void delete(TopicState topic) throws IOException {
+        remove(topic, topic.partitions().toList(), parts.directory(topic));
+    }
+
+    @Override
+    public void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException {
+        for (var id : partitions) {
+            remove(topic, List.of(id), parts.files(topic, id).directory());
+        }
+    }
+
+    /** Needs no sync: files that a power loss brings back belong to no log, or are discarded when it is added again. */
+    private void remove(TopicState topic, List<PartitionId> partitions, Path directory) throws IOException {
+        var wereOpen = new ArrayList<LogFiles>();
+        for (var id : partitions) {
+            Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove).ifPresent(wereOpen::add);
+            parts.table().remove(id);
+            parts.synced().remove(id);
+        }
+        if (Files.exists(directory)) {
+            long delayMs =
+                    wereOpen.isEmpty() || parts.rules().problem(topic.configs()).isPresent()
+                            ? 0
+                            : parts.rules().logConfig(topic.configs()).fileDeleteDelayMs;
+            var target = parts.trash().take(directory, delayMs);
+            wereOpen.forEach(files -> files.movedTo(target.resolve(directory.relativize(files.directory()))));
+        }
+    }
+
+    private LogSlot slot(TopicState topic, PartitionId partition, OffsetRange offsets) {
+        var slot = add(topic, partition, offsets);
+        slot.configure(topic);
+        return slot;
+    }
+
+    @Override
+    public ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException {
+        var slot = slot(topic, partition, offsets);
+        slot.reopen(offsets, LogSlot.End.ANY);
+        return new LazyLog(slot);
+    }
+
+    @Override
+    public void recover(PartitionId partition) throws IOException {
+        var slot = logs.get(partition);
+        if (slot != null && slot.ifOpen().filter(Log::hasFailed).isPresent()) {
+            slot.reopen(slot.offsets(), LogSlot.End.AT_LEAST);
+        }
+    }
+
+    @Override
+    public OptionalInt repair(TopicState topic, PartitionId partition, OffsetRange offsets, Batches source)
+            throws IOException {
+        var slot = slot(topic, partition, offsets);
+        if (!Files.exists(parts.files(topic, partition).directory())) {
+            // Nothing is left that the caller would have to keep until it has read the source.
+            empty(topic, partition);
+            return OptionalInt.of(0);
+        }
+        return slot.rebuild((files, manifest) ->
+                manifest.isEmpty() || manifest.get().hasGaps() || slot.config().compact
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(LogRebuild.repair(
+                                files, manifest.get(), target(slot, offsets, LostOffsets.NONE, false), source)));
+    }
+
+    @Override
+    public void empty(TopicState topic, PartitionId partition) throws IOException {
+        var _ = slot(topic, partition, OffsetRange.EMPTY)
+                .rebuild((files, _) ->
+                        Files.exists(files.directory()) ? parts.trash().take(files.directory(), 0) : files.directory());
+    }
+
+    @Override
+    public LogLoss salvage(
+            TopicState topic,
+            PartitionId partition,
+            OffsetRange offsets,
+            List<Batches> others,
+            boolean dryRun,
+            Predicate<LogLoss> accepts)
+            throws IOException {
+        var slot = slot(topic, partition, offsets);
+        LogSlot.FileOperation<LogLoss> salvage = (files, manifest) -> LogRebuild.salvage(
+                files,
+                manifest.orElse(Manifest.EMPTY),
+                target(slot, offsets, LostOffsets.NONE, dryRun),
+                others,
+                accepts);
+        if (dryRun) {
+            return slot.examine(salvage);
+        }
+        var loss = slot.rebuild(salvage);
+        slot.reopen(offsets, LogSlot.End.EXACT);
+        requireNone(flush(List.of(partition)));
+        return loss;
+    }
+
+    @Override
+    public void giveUp(PartitionId partition, LostOffsets lost) throws IOException {
+        var slot = find(partition).orElseThrow(ClosedChannelException::new);
+        var damage = new LazyLog(slot).findDamage();
+        if (damage.isPresent()) {
+            throw new DamagedLogException(damage.get());
+        }
+        var offsets = slot.offsets();
+        var _ = slot.rebuild((files, manifest) -> LogRebuild.salvage(
+                files,
+                manifest.orElse(Manifest.EMPTY),
+                target(slot, offsets, lost, false),
+                List.of(),
+                loss -> loss.lostOffsets() == 0));
+        slot.reopen(offsets, LogSlot.End.EXACT);
+    }
+
+    private RebuildTarget target(LogSlot slot, OffsetRange offsets, LostOffsets givenUp, boolean dryRun) {
+        return new RebuildTarget(
+                offsets, givenUp, slot.config().segmentSize(), parts.time().milliseconds(), dryRun, slot::isRemoved);
+    }
+
+    @Override
+    public ByteBuffer validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
+        var slot = logs.get(partition);
+        return slot == null
+                ? ByteBuffer.allocate(0)
+                : slot.examine((files, manifest) ->
+                        IntactBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
+    }
+
+    @Override
+    public ByteBuffer unverifiedBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
+        var slot = logs.get(partition);
+        return slot == null
+                ? ByteBuffer.allocate(0)
+                : slot.examine((files, manifest) ->
+                        UnverifiedBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
+    }
+
+    @Override
+    public void onDamage(DamageHandler handler) {
+        parts.damage().onDamage(handler);
+    }
+
+    @Override
+    public void forEach(Collection<PartitionId> partitions, Consumer<PartitionId> task) {
+        try {
+            ParallelTasks.run(parts.options().openThreads(), "restore", List.copyOf(partitions), task::accept);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public Subscription pauseCompaction(PartitionId partition) {
+        return compactor.pause(partition);
+    }
+
+    /** The background tasks. */
+    LogMaintenance maintenance() {
+        return maintenance;
+    }
+
+    /** The damaged logs that can't be repaired automatically, each with the next step for users. */
+    public Map<PartitionId, String> damages() {
+        var texts = new HashMap<PartitionId, String>();
+        for (var id : parts.damage().unrepaired()) {
+            find(id).ifPresent(slot -> slot.damage()
+                    .ifPresent(problem -> texts.put(
+                            id,
+                            problem
+                                    + ". No other node has a copy: restore the files and restart the node, or see what"
+                                    + " would be lost without them: takhin recover partition "
+                                    + slot.topic().name() + " " + id.partition() + " --dry-run")));
+        }
+        return texts;
+    }
+
+    /** For each log that is not compacted, or not completely, the reason. */
+    public Map<PartitionId, String> compactionProblems() {
+        return compactor.problems();
+    }
+
+    @Override
+    public void close() throws IOException {
+        compactor.stop();
+        background.shutdown();
+        try (sync;
+                var _ = parts.table()) {
+            try {
+                // A task that takes longer fails when its log is closed.
+                var _ = background.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                parts.open().restAll();
+                requireNone(parts.open().commit(_ -> true));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted before the logs were closed; the next start recovers them", e);
+            } finally {
+                logs.values().forEach(LogSlot::remove);
+            }
+        }
+    }
+}

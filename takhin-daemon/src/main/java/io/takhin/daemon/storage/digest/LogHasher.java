@@ -1,0 +1,102 @@
+package io.takhin.daemon.storage.digest;
+
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.log.LogDigest;
+import io.takhin.daemon.port.log.PartitionLog;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.storage.segment.BatchBytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Computes the {@link LogDigest} of logs. Thread-safe. */
+public final class LogHasher {
+
+    private static final int HASH_BYTES = 16;
+
+    private final long decompressedBytesMax;
+    private final int tableBytesMax;
+
+    /** Creates a hasher that opens the same batches as compaction, and has at most one table of keys at a time. */
+    public LogHasher(long decompressedBytesMax, int tableBytesMax) {
+        this.decompressedBytesMax = decompressedBytesMax;
+        this.tableBytesMax = tableBytesMax;
+    }
+
+    /** See {@link ReplicaLog#digest}. */
+    public Optional<LogDigest> digest(
+            PartitionLog log, boolean compacted, LogDigest.Range range, BooleanSupplier abandoned) throws IOException {
+        var scan = new RangeScan(log, range, abandoned);
+        var batches = new Batches(range);
+        try {
+            var _ = scan.forEach(batches);
+            if (range.exactOffset() > range.startOffset()) {
+                batches.digest.update(ByteBuffer.allocate(Long.BYTES).putLong(0, sumOfKeys(scan)));
+            }
+        } catch (RangeScan.GoneException e) {
+            return Optional.empty();
+        }
+        long stable = log.lastStableOffset();
+        // It can be compared only while the log has not changed since the range was taken.
+        if (stable != range.stableOffset()
+                && log.startOffset() == range.startOffset()
+                && log.endOffset() == range.endOffset()) {
+            batches.digest.update(ByteBuffer.allocate(Long.BYTES).putLong(0, stable));
+        }
+        return Optional.of(new LogDigest(
+                HexFormat.of().formatHex(batches.digest.digest(), 0, HASH_BYTES),
+                batches.bytes,
+                batches.endOffset < range.endOffset() ? range.endOffset() : batches.gapsEnd,
+                compacted));
+    }
+
+    private synchronized long sumOfKeys(RangeScan scan) throws IOException {
+        return new KeyHashes(scan, sha256(), decompressedBytesMax, tableBytesMax).sum();
+    }
+
+    /** Hashes batches as they are stored, and finds the last trace of a compaction. */
+    private static final class Batches implements RangeScan.Visitor {
+        private final MessageDigest digest = sha256();
+        private final long exactOffset;
+        private long bytes;
+        private long endOffset;
+        private long gapsEnd;
+
+        Batches(LogDigest.Range range) {
+            exactOffset = range.exactOffset();
+            endOffset = range.startOffset();
+            gapsEnd = range.startOffset();
+        }
+
+        @Override
+        public boolean visit(ByteBuffer batch, boolean aborted) {
+            long base = batch.getLong(0);
+            long end = BatchFormat.endOffsetAt(batch, 0);
+            int count = batch.getInt(BatchFormat.COUNT);
+            if (count < end - base || (batch.getShort(BatchFormat.ATTRIBUTES) & BatchFormat.DELETE_HORIZON) != 0) {
+                gapsEnd = end;
+            } else if (base > endOffset) {
+                gapsEnd = base;
+            }
+            if (!BatchBytes.isFiller(batch) && end > exactOffset) {
+                digest.update(batch.duplicate());
+                digest.update((byte) (aborted ? 1 : 0));
+            }
+            bytes += batch.limit();
+            endOffset = end;
+            return true;
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

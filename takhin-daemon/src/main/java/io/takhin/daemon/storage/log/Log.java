@@ -1,0 +1,520 @@
+package io.takhin.daemon.storage.log;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.file.Writeback;
+import io.takhin.daemon.port.log.PartitionLog;
+import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.storage.segment.BatchBytes;
+import io.takhin.daemon.storage.segment.IndexRebuild;
+import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentException;
+import io.takhin.daemon.storage.segment.SegmentName;
+import io.takhin.daemon.storage.segment.SegmentWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.HashSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.util.LockUtils;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The open log of a partition. Its whole state is one immutable {@link LogView}, which a change replaces after it has
+ * written its bytes. So readers take no lock, and a failed write changes nothing.
+ *
+ * <p>One thread at a time may append, trim or truncate. Locks are taken in this order: {@link #rewriting}, that of the
+ * commits, and the monitor, which guards the replacement of the view.
+ */
+public final class Log {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Log.class);
+
+    /** A roll by segment.ms waits while a segment is both small and young, because clients choose the timestamps. */
+    private static final int SMALL_BYTES = 1 << 20;
+
+    private static final long YOUNG_MS = 60_000;
+
+    private final LogFiles files;
+    private final Supplier<LogConfig> config;
+    private final Time time;
+    private final SegmentWriteback writeback;
+    private final LogCommits commits;
+
+    /** Held by a compaction, which ends early when another thread waits for it. */
+    private final ReentrantLock rewriting = new ReentrantLock();
+
+    /** Counts the changes that remove or replace files, and so can fail a read without any damage. */
+    private final AtomicLong removals = new AtomicLong();
+
+    private volatile LogView view;
+    private volatile boolean closed;
+
+    /** The end of the last batch that could not be recovered as part of a {@link Tail}. */
+    private volatile long tailStartMin;
+
+    /** An operation that reads files. */
+    @FunctionalInterface
+    public interface Read<T> {
+        /** May be called again, with a newer view or after an index was rebuilt. */
+        T from(LogView view) throws IOException;
+    }
+
+    Log(
+            LogFiles files,
+            @Nullable Manifest stored,
+            Manifest found,
+            Supplier<LogConfig> config,
+            Time time,
+            Executor background) {
+        this.files = files;
+        this.config = config;
+        this.time = time;
+        this.writeback = new SegmentWriteback(Writeback::start, background, time::nanoseconds);
+        this.commits = new LogCommits(files, config, stored);
+        this.view = LogView.of(files, found);
+    }
+
+    public PartitionId id() {
+        return files.manifest().id();
+    }
+
+    public LogFiles files() {
+        return files;
+    }
+
+    /** The present configs of its topic. */
+    public LogConfig config() {
+        return config.get();
+    }
+
+    public LogView view() {
+        return view;
+    }
+
+    public Manifest manifest() {
+        return view.manifest();
+    }
+
+    LogCommits commits() {
+        return commits;
+    }
+
+    /**
+     * Runs an operation on the newest view, and rebuilds the indexes that fail it.
+     *
+     * @throws SegmentException if it meets damaged records, which are reported too
+     */
+    public <T> T read(Read<T> operation) throws IOException {
+        var rebuilt = new HashSet<Long>();
+        while (true) {
+            long removalsBefore = removals.get();
+            try {
+                requireOpen();
+                return operation.from(view);
+            } catch (SegmentException e) {
+                commits.lock.lock();
+                try {
+                    // A compaction replaces only segments that it has finished reading.
+                    if (removals.get() == removalsBefore || rewriting.isHeldByCurrentThread()) {
+                        handle(e, rebuilt.add(e.baseOffset()));
+                    }
+                } finally {
+                    commits.lock.unlock();
+                }
+            }
+        }
+    }
+
+    private void handle(SegmentException problem, boolean isFirst) throws IOException {
+        var segment = manifest().segment(problem.baseOffset());
+        if (segment.isEmpty()) {
+            return;
+        }
+        try {
+            if (!problem.isOfIndex() || !isFirst) {
+                throw problem;
+            }
+            if (segment.get().baseOffset()
+                    < manifest().active().map(Segment::baseOffset).orElse(0L)) {
+                rebuildIndexes(problem);
+            } else {
+                synchronized (this) {
+                    rebuildIndexes(problem);
+                }
+            }
+        } catch (SegmentException e) {
+            synchronized (this) {
+                if (manifest().names(segment.get().name())) {
+                    var _ = files.damaged(e);
+                }
+            }
+            throw e;
+        }
+    }
+
+    private void rebuildIndexes(SegmentException problem) throws IOException {
+        var segment = manifest().segment(problem.baseOffset());
+        if (segment.isPresent()) {
+            IndexRebuild.run(files.file(segment.get().name()), segment.get());
+            removals.incrementAndGet();
+            LOG.atWarn().addKeyValue("problem", problem.getMessage()).log("An index was rebuilt; no records are lost");
+        }
+    }
+
+    /**
+     * Appends complete batches with ascending offsets from the end offset on. Does not sync. After a failure, the log
+     * has some of the first batches.
+     *
+     * @param visible whether the high watermark follows
+     */
+    public synchronized void append(ByteBuffer batches, boolean visible) throws IOException {
+        requireOpen();
+        commits.requireUsable();
+        var settings = config();
+        long nowMs = time.milliseconds();
+        for (int at = batches.position(); at < batches.limit(); ) {
+            var next = withRoom(BatchBytes.at(batches, at), settings, nowMs);
+            var active = next.segments().getLast();
+            int from = at;
+            do {
+                var batch = BatchBytes.at(batches, at);
+                if (batch.getLong(0) < next.endOffset() || BatchFormat.endOffsetAt(batch, 0) <= batch.getLong(0)) {
+                    throw new IOException("can't append offset " + batch.getLong(0) + " to " + files.directory()
+                            + ", which ends at " + next.endOffset());
+                }
+                tailStartMin = Tail.continues(next, batch) ? tailStartMin : BatchFormat.endOffsetAt(batch, 0);
+                next = next.plus(batch, nowMs);
+                at += batch.limit();
+            } while (at < batches.limit()
+                    && !next.segments().getLast().hasFullIndex()
+                    && !mustRoll(next.segments().getLast(), BatchBytes.at(batches, at), settings, nowMs));
+            write(active, batches.slice(from, at - from));
+            view = visible ? LogView.of(files, next) : view.with(next);
+        }
+    }
+
+    private void write(Segment active, ByteBuffer batches) throws IOException {
+        var file = files.file(active.name());
+        try {
+            file.append(batches, active.sizeBytes());
+        } catch (SegmentException e) {
+            var _ = files.damaged(e);
+            throw e;
+        }
+        writeback.appended(file.path(), active.sizeBytes(), active.sizeBytes() + batches.limit());
+    }
+
+    /** The manifest with an active segment that takes a batch. */
+    private Manifest withRoom(ByteBuffer batch, LogConfig settings, long nowMs) throws IOException {
+        var active = manifest().active();
+        boolean fits = active.isPresent() && !mustRoll(active.get(), batch, settings, nowMs);
+        if (fits && !active.get().hasFullIndex()) {
+            return manifest();
+        }
+        files.createDirectory();
+        if (fits) {
+            return manifest().withActive(active.get().withRoom(files.directory()));
+        }
+        active.ifPresent(segment -> files.file(segment.name()).stopAppending());
+        return manifest().rolled(files.directory(), nowMs);
+    }
+
+    private boolean mustRoll(Segment active, ByteBuffer batch, LogConfig settings, long nowMs) {
+        if (active.sizeBytes() + batch.limit() > settings.segmentSize() || files.isDamaged(active)) {
+            return true;
+        }
+        var times = active.times();
+        if (active.sizeBytes() < SMALL_BYTES && Math.abs(nowMs - times.createdMs()) < YOUNG_MS) {
+            return false;
+        }
+        long ageMs = times.firstTimestampMs() < 0
+                ? nowMs - times.createdMs()
+                : batch.getLong(BatchFormat.MAX_TIMESTAMP) - times.firstTimestampMs();
+        long jitterMs = Math.floorMod(
+                id().hashCode() + times.createdMs(),
+                Math.max(1, Math.min(settings.segmentJitterMs, settings.segmentMs)));
+        return ageMs > settings.maxSegmentMs() - jitterMs;
+    }
+
+    /** See {@link PartitionLog#advanceHighWatermark}. */
+    public void advanceHighWatermark(long offset) throws IOException {
+        long end = manifest().endOffset();
+        if (offset > end) {
+            throw new IllegalArgumentException(
+                    "high watermark " + offset + " is beyond the end offset " + end + " of " + id());
+        }
+        if (offset > view.highWatermark()) {
+            var visible =
+                    offset == end ? manifest() : read(now -> now.cut(offset).manifest());
+            synchronized (this) {
+                view = new LogView(
+                        files,
+                        manifest(),
+                        offset,
+                        Math.max(
+                                manifest().startOffset(), visible.transactions().stableOffset(offset)));
+            }
+        }
+    }
+
+    /** See {@link ReplicaLog#skipTo}. */
+    public void skipTo(long offset) throws IOException {
+        if (offset > manifest().endOffset()) {
+            append(BatchBytes.endOfGap(offset, manifest().epochs().latest()), true);
+        }
+    }
+
+    /** Advances the start offset. The next commit removes the files of the segments before it. */
+    public synchronized void trimTo(long offset) throws IOException {
+        var before = manifest();
+        if (offset > view.highWatermark()) {
+            throw new IOException("can't trim " + files.directory() + " to offset " + offset + ": it ends at "
+                    + view.highWatermark());
+        }
+        if (offset > before.startOffset()) {
+            view = view.with(before.startingAt(offset));
+            commits.removed(before.segments().subList(0, before.indexOf(offset)));
+        }
+    }
+
+    /** See {@link ReplicaLog#revertTo}. The removal is durable on return. */
+    public void revertTo(long offset) throws IOException {
+        if (offset < manifest().startOffset()) {
+            resetTo(offset);
+        } else if (offset < manifest().endOffset()) {
+            exclusively(() -> {
+                long start = manifest().startOffset();
+                var cut = read(now -> now.cut(offset));
+                shrinkTo(cut.endsInGap() ? withEndOfGap(cut.manifest(), offset).startingAt(start) : cut.manifest());
+            });
+        }
+        advanceHighWatermark(manifest().endOffset());
+    }
+
+    /**
+     * Ends a cut log at an offset whose preceding records were compacted. The stored manifest still names the bytes
+     * after the cut, so the batch that says so gets a new segment.
+     */
+    private Manifest withEndOfGap(Manifest cut, long offset) throws IOException {
+        var name = manifest()
+                .segment(cut.endOffset())
+                .map(old -> old.name().next())
+                .orElse(new SegmentName(cut.endOffset(), 1));
+        try (var out =
+                new SegmentWriter(files.directory(), Segment.empty(name, cut.transactions(), time.milliseconds()))) {
+            out.append(BatchBytes.endOfGap(offset, manifest().epochs().at(offset - 1)));
+            return new Manifest(
+                    cut.startOffset(),
+                    cut.segments().plus(out.finish()),
+                    manifest().epochs().before(offset),
+                    cut.cleanedOffset(),
+                    true);
+        }
+    }
+
+    /** See {@link ReplicaLog#resetTo}. The removal is durable on return. */
+    public void resetTo(long offset) throws IOException {
+        exclusively(() -> {
+            if (manifest().endOffset() == 0) {
+                view = LogView.of(files, Manifest.emptyAt(offset));
+                tailStartMin = offset;
+            } else {
+                shrinkTo(Manifest.emptyAt(offset));
+            }
+        });
+    }
+
+    /** Stores a manifest with fewer records, and only then removes their bytes. */
+    private void shrinkTo(Manifest next) throws IOException {
+        var before = manifest();
+        var commit = commits.store(next);
+        tailStartMin = 0;
+        view = LogView.of(files, next);
+        removals.incrementAndGet();
+        commits.removed(before.segments().stream()
+                .filter(old -> !next.names(old.name()))
+                .toList());
+        commits.run(() -> {
+            commits.end(commit, Long.MAX_VALUE);
+            for (var segment : next.segments()) {
+                if (before.segment(segment.baseOffset())
+                        .filter(old -> old.sizeBytes() > segment.sizeBytes())
+                        .isPresent()) {
+                    truncate(segment);
+                }
+            }
+            // The names of the removed segments may be used again.
+            commit.syncName();
+        });
+    }
+
+    private void truncate(Segment segment) throws IOException {
+        var file = files.file(segment.name());
+        try {
+            var _ = file.requireSize(segment.sizeBytes());
+            file.truncate(segment.sizeBytes(), true);
+        } catch (SegmentException e) {
+            var _ = files.damaged(e);
+        }
+    }
+
+    private void exclusively(LogCommits.Step change) throws IOException {
+        LockUtils.inLock(
+                rewriting,
+                () -> LockUtils.inLock(commits.lock, () -> {
+                    synchronized (this) {
+                        requireOpen();
+                        change.run();
+                    }
+                }));
+    }
+
+    /** Held while segments are rewritten, which keeps the log from being truncated or closed. */
+    public ReentrantLock rewriting() {
+        return rewriting;
+    }
+
+    /**
+     * Replaces segments by their compacted form, durably. Callers must hold {@link #rewriting}.
+     *
+     * @return false if a trim has removed some of them meanwhile; the replacement is then discarded
+     */
+    public boolean replace(Segment compacted, long cleanedOffset) throws IOException {
+        return LockUtils.inLock(commits.lock, () -> {
+            synchronized (this) {
+                var before = manifest();
+                if (before.segment(compacted.baseOffset()).isEmpty()) {
+                    files.discard(compacted.name(), 0);
+                    return false;
+                }
+                view = view.with(before.compacted(compacted, cleanedOffset));
+                removals.incrementAndGet();
+                commits.removed(before.segments()
+                        .subList(before.indexOf(compacted.baseOffset()), before.indexOf(compacted.endOffset())));
+            }
+            commit();
+            return true;
+        });
+    }
+
+    /** Forgets the producers whose last marker is older than a time, in ms since the epoch. */
+    public synchronized void forgetProducers(long beforeMs) {
+        var all = manifest().transactions();
+        var kept = all.retain(producer -> producer.isOpen() || producer.timestampMs() >= beforeMs);
+        if (kept.byId().size() < all.byId().size()) {
+            view = view.with(
+                    manifest().withActive(manifest().segments().getLast().with(kept)));
+        }
+    }
+
+    /** Syncs all records and stores the manifest. */
+    public void commit() throws IOException {
+        LockUtils.inLock(commits.lock, () -> {
+            requireOpen();
+            if (!isCommitted()) {
+                commits.end(commits.store(manifest()));
+            }
+        });
+    }
+
+    /** Syncs all records for a log that is opened with its {@link Tail}, which seldom needs a new manifest. */
+    public void syncTail() throws IOException {
+        LockUtils.inLock(commits.lock, () -> {
+            requireOpen();
+            var next = manifest();
+            var stored = commits.stored();
+            // The checksum of a tail covers only one segment.
+            if (hasRecoverableTail()
+                    && stored.startOffset() == next.startOffset()
+                    && next.segments().size() == Math.max(1, stored.segments().size())
+                    && !commits.hasRemoved()) {
+                commits.syncRecords(next);
+            } else {
+                commit();
+            }
+        });
+    }
+
+    /** Whether all records after the stored manifest would be recovered as its {@link Tail}. */
+    public boolean hasRecoverableTail() {
+        return commits.stored().endOffset() >= tailStartMin;
+    }
+
+    /** The newest state whose records are on disk. */
+    public Manifest synced() {
+        return commits.synced();
+    }
+
+    /** Whether the manifest on disk is the newest one. */
+    public boolean isCommitted() {
+        return commits.isStored(manifest());
+    }
+
+    /** Whether a commit would free disk space. */
+    public boolean hasRemovedSegments() {
+        return commits.hasRemoved();
+    }
+
+    /** Whether a sync has failed, so that the log has to be opened again. */
+    public boolean hasFailed() {
+        return commits.hasFailed();
+    }
+
+    /** Reports segments whose files are missing or short, and writes the manifest again if its file has changed. */
+    public void inspect() throws IOException {
+        LockUtils.inLock(commits.lock, () -> {
+            requireOpen();
+            for (var segment : manifest().segments()) {
+                try {
+                    var _ = files.file(segment.name()).requireSize(segment.sizeBytes());
+                } catch (SegmentException e) {
+                    report(e);
+                }
+            }
+            if (commits.forgetIfChanged() && files.damage().isEmpty()) {
+                LOG.atWarn()
+                        .addKeyValue("file", files.manifest().path())
+                        .log("A manifest was deleted or changed, and is written again");
+                commit();
+            }
+        });
+    }
+
+    /** Reports damage unless its segment has been trimmed meanwhile. */
+    private synchronized void report(SegmentException damage) {
+        if (manifest().segment(damage.baseOffset()).isPresent()) {
+            var _ = files.damaged(damage);
+        }
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    private void requireOpen() throws IOException {
+        if (closed) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    /** Ends all changes of the files, without a commit. The slices of earlier reads stay readable. */
+    public void close() {
+        LockUtils.inLock(
+                rewriting,
+                () -> LockUtils.inLock(commits.lock, () -> {
+                    synchronized (this) {
+                        closed = true;
+                        removals.incrementAndGet();
+                        files.stopAppending();
+                    }
+                }));
+    }
+}

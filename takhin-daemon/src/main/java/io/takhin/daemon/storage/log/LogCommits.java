@@ -1,0 +1,165 @@
+package io.takhin.daemon.storage.log;
+
+import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentName;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What of an open log is on disk. Callers must hold {@link #lock} for everything that changes it. After a failed sync,
+ * nothing says which bytes were written, so all later commits fail until the log is opened again.
+ */
+final class LogCommits {
+
+    /** Held during a commit, and by whatever must not run during one. Appends do not take it. */
+    final ReentrantLock lock = new ReentrantLock();
+
+    private final LogFiles files;
+    private final Supplier<LogConfig> config;
+
+    /** The segments that have left the log. Their files are removed when the manifest on disk does not name them. */
+    private final Set<SegmentName> removed = ConcurrentHashMap.newKeySet();
+
+    /** The manifest on disk; null if there is none. */
+    private volatile @Nullable Manifest stored;
+
+    /** The newest state whose batches are synced. */
+    private volatile @Nullable Manifest synced;
+
+    private volatile @Nullable IOException failure;
+
+    /** A step of a commit. */
+    @FunctionalInterface
+    interface Step {
+        void run() throws IOException;
+    }
+
+    LogCommits(LogFiles files, Supplier<LogConfig> config, @Nullable Manifest stored) {
+        this.files = files;
+        this.config = config;
+        this.stored = stored;
+        this.synced = stored;
+    }
+
+    /** Notes segments that the newest manifest no longer has. Needs no lock. */
+    void removed(List<Segment> segments) {
+        for (var segment : segments) {
+            removed.add(segment.name());
+            files.clearDamage(segment);
+        }
+    }
+
+    boolean hasRemoved() {
+        return !removed.isEmpty();
+    }
+
+    Manifest stored() {
+        return Objects.requireNonNullElse(stored, Manifest.EMPTY);
+    }
+
+    Manifest synced() {
+        return Objects.requireNonNullElse(synced, Manifest.EMPTY);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Manifests are persistent, and comparing their content would take long.
+    boolean isStored(Manifest manifest) {
+        return manifest == stored() && failure == null && removed.isEmpty();
+    }
+
+    boolean hasFailed() {
+        return failure != null;
+    }
+
+    /** Makes the next commit write the manifest again if its file has changed. Returns whether it has. */
+    boolean forgetIfChanged() throws IOException {
+        var known = stored;
+        try {
+            var file = files.manifest();
+            if (known == null
+                    || Arrays.equals(
+                            file.toBytes(known), file.toBytes(file.read().orElse(Manifest.EMPTY)))) {
+                return false;
+            }
+        } catch (DamagedLogException e) {
+            // It is written again like a missing one.
+        }
+        stored = null;
+        return true;
+    }
+
+    /** Takes the first step of a commit. A failure, as on a full disk, changes nothing. */
+    Commit begin(Manifest next) throws IOException {
+        requireUsable();
+        var commit = new Commit(files, stored, next);
+        commit.write();
+        return commit;
+    }
+
+    /** Takes one of the later steps. */
+    void run(Step step) throws IOException {
+        requireUsable();
+        try {
+            step.run();
+        } catch (IOException e) {
+            if (e instanceof DamagedLogException) {
+                throw e;
+            }
+            var failed = new IOException("can't sync " + files.directory() + ": " + e.getMessage(), e);
+            failure = failed;
+            throw failed;
+        }
+    }
+
+    void requireUsable() throws IOException {
+        var known = failure;
+        if (known != null) {
+            throw new IOException(known.getMessage(), known);
+        }
+    }
+
+    /**
+     * Called after the last step. A segment that was both begun and trimmed during the commit stays until the next one,
+     * because the {@link Tail} of this one passes through it.
+     */
+    void end(Commit commit) throws IOException {
+        end(commit, commit.next().endOffset());
+    }
+
+    /** Called after the last step; discards the removed segments that begin before an offset. */
+    void end(Commit commit, long offset) throws IOException {
+        stored = commit.next();
+        synced = commit.next();
+        for (var name : List.copyOf(removed)) {
+            if (name.baseOffset() < offset && !commit.next().names(name)) {
+                files.discard(name, config.get().fileDeleteDelayMs);
+                removed.remove(name);
+            }
+        }
+    }
+
+    /** Takes all steps except {@link #end}. */
+    Commit store(Manifest next) throws IOException {
+        var commit = begin(next);
+        run(() -> {
+            commit.syncFiles();
+            commit.rename();
+            commit.syncName();
+        });
+        return commit;
+    }
+
+    /** Syncs the batches of a manifest without storing it. */
+    void syncRecords(Manifest next) throws IOException {
+        run(new Commit(files, synced, next)::syncRecords);
+        synced = next;
+    }
+}

@@ -1,0 +1,138 @@
+package io.takhin.daemon.storage.log;
+
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentException;
+import io.takhin.daemon.storage.segment.SegmentFile;
+import io.takhin.daemon.storage.segment.SegmentName;
+import io.takhin.daemon.storage.segment.SegmentReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+
+/** The directory of one log, and which of its segments are known to be damaged. Thread-safe. */
+public final class LogFiles {
+
+    private final ManifestFile manifest;
+    private final Trash trash;
+    private final Consumer<IOException> onDamage;
+    private final Map<SegmentName, SegmentFile> files = new ConcurrentHashMap<>();
+
+    /** The first problem of each damaged segment, by its base offset. */
+    private final ConcurrentSkipListMap<Long, String> damage = new ConcurrentSkipListMap<>();
+
+    /** Does not access the directory. {@code onDamage} is called once for each damaged segment, and must not block. */
+    public LogFiles(PartitionId id, Path directory, Trash trash, Consumer<IOException> onDamage) {
+        this.manifest = new ManifestFile(id, directory);
+        this.trash = trash;
+        this.onDamage = onDamage;
+    }
+
+    public Path directory() {
+        return manifest.directory();
+    }
+
+    public ManifestFile manifest() {
+        return manifest;
+    }
+
+    public Trash trash() {
+        return trash;
+    }
+
+    public SegmentFile file(SegmentName name) {
+        return files.computeIfAbsent(name, _ -> new SegmentFile(directory(), name));
+    }
+
+    public SegmentReader reader(Segment segment) {
+        return new SegmentReader(file(segment.name()), segment);
+    }
+
+    /** Creates the directory and that of its topic. */
+    public void createDirectory() throws IOException {
+        for (var each : List.of(Objects.requireNonNull(directory().getParent()), directory())) {
+            if (!Files.isDirectory(each)) {
+                if (Files.isRegularFile(each)) {
+                    trash.keep(each, "a file has the name of a log's directory");
+                }
+                // No commit syncs the name of the directory of all logs, which may have been deleted too.
+                DurableFiles.createDirectories(parents().getLast());
+                Files.createDirectories(each);
+            }
+        }
+    }
+
+    /** The directories that must be synced before a new log exists durably. */
+    List<Path> parents() {
+        var topic = Objects.requireNonNull(directory().getParent());
+        return List.of(topic, Objects.requireNonNull(topic.getParent()));
+    }
+
+    /** The segments that have any file in the directory, by base offset and version. */
+    public List<SegmentName> list() throws IOException {
+        if (!Files.isDirectory(directory())) {
+            return List.of();
+        }
+        try (var entries = Files.list(directory())) {
+            return entries.flatMap(entry -> SegmentName.of(entry).stream())
+                    .distinct()
+                    .sorted(Comparator.comparingLong(SegmentName::baseOffset).thenComparingInt(SegmentName::version))
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Removes the files of a segment that no manifest names. Does not sync. */
+    public void discard(SegmentName name, long delayMs) throws IOException {
+        var file = file(name);
+
+        file.stopAppending();
+        DurableFiles.deleteTree(name.blocks(directory()));
+        DurableFiles.deleteTree(name.transactions(directory()));
+        file.move(() -> trash.take(name.log(directory()), delayMs));
+        files.remove(name);
+    }
+
+    /** Lets the slices of earlier reads find their files after the directory was moved. */
+    public void movedTo(Path target) {
+        files.forEach((name, file) -> file.movedTo(name.log(target)));
+    }
+
+    void stopAppending() {
+        files.values().forEach(SegmentFile::stopAppending);
+    }
+
+    /** Notes damage to a segment's records. Returns whether it is new. */
+    boolean damaged(SegmentException found) {
+        boolean isNew = damage.putIfAbsent(found.baseOffset(), String.valueOf(found.getMessage())) == null;
+        if (isNew) {
+            onDamage.accept(found);
+        }
+        return isNew;
+    }
+
+    /** Forgets the damage of a segment that was removed. */
+    void clearDamage(Segment segment) {
+        damage.remove(segment.baseOffset());
+    }
+
+    public boolean isDamaged(Segment segment) {
+        return !damage.isEmpty() && damage.containsKey(segment.baseOffset());
+    }
+
+    /** The problem of the first damaged segment. */
+    public Optional<String> damage() {
+        return Optional.ofNullable(damage.firstEntry()).map(Map.Entry::getValue);
+    }
+}

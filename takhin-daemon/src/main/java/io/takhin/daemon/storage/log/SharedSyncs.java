@@ -1,0 +1,149 @@
+package io.takhin.daemon.storage.log;
+
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.file.FileSystemSync;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/** Commits several logs together: a few with a sync for each file, many with two of their file system. Thread-safe. */
+public final class SharedSyncs implements Closeable {
+
+    /**
+     * Number of logs from which syncs of the file system are cheaper. A commit takes three syncs, or more if it is the
+     * first.
+     */
+    private static final int FILE_SYSTEM_SYNC_MIN = 100;
+
+    /** Logs with their own syncs are locked this many at a time, because a producer may wait for the flush of one. */
+    private static final int LOCKED_MAX = 8;
+
+    /** The order in which the logs are locked. */
+    private static final Comparator<Log> BY_DIRECTORY =
+            Comparator.comparing(log -> log.files().directory());
+
+    private final Path directory;
+
+    /** Opened on first use, because few nodes have that many logs. Guarded by {@code this}. */
+    private Optional<FileSystemSync> fileSystem = Optional.empty();
+
+    @FunctionalInterface
+    private interface Step {
+        void run(Commit commit) throws IOException;
+    }
+
+    /** For the logs in a directory. */
+    public SharedSyncs(Path directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Commits those of the logs that are open and have changed. Returns the failures, which do not affect other logs.
+     */
+    public Map<PartitionId, Exception> commit(Collection<Log> logs) {
+        var changed = logs.stream()
+                .filter(log -> !log.isClosed() && !log.isCommitted())
+                .sorted(BY_DIRECTORY)
+                .toList();
+        var failures = new HashMap<PartitionId, Exception>();
+        changed.stream()
+                .gather(Gatherers.windowFixed(changed.size() < FILE_SYSTEM_SYNC_MIN ? LOCKED_MAX : changed.size()))
+                .forEach(group -> commit(group, failures));
+        return failures;
+    }
+
+    private void commit(List<Log> changed, Map<PartitionId, Exception> failures) {
+        changed.forEach(log -> log.commits().lock.lock());
+        try {
+            var commits = new LinkedHashMap<Log, Commit>();
+            for (var log : changed) {
+                if (!log.isClosed() && !log.isCommitted()) {
+                    attempt(log, () -> commits.put(log, log.commits().begin(log.manifest())), failures);
+                }
+            }
+            forEach(commits, together(commits.size(), Commit::syncFiles), failures);
+            forEach(commits, Commit::rename, failures);
+            forEach(commits, together(commits.size(), Commit::syncName), failures);
+            commits.forEach((log, commit) -> attempt(log, () -> log.commits().end(commit), failures));
+        } finally {
+            changed.forEach(log -> log.commits().lock.unlock());
+        }
+    }
+
+    /** Syncs the file system if that is cheaper than a step for each log, and returns what is left to do for each. */
+    private Step together(int logs, Step each) {
+        return syncFileSystem(logs) ? _ -> {} : each;
+    }
+
+    /**
+     * Completes the truncations of a process that was killed, so that no power loss brings their batches back as a
+     * {@link Tail}.
+     */
+    public void syncEnds(int count, Stream<LogFiles> logs) {
+        if (!syncFileSystem(count)) {
+            logs.forEach(SharedSyncs::syncEnd);
+        }
+    }
+
+    private static void syncEnd(LogFiles files) {
+        try {
+            DurableFiles.syncDirectory(files.directory());
+            var names = files.list();
+            if (!names.isEmpty()) {
+                DurableFiles.syncFile(names.getLast().log(files.directory()));
+            }
+        } catch (IOException e) {
+            // The log has no files or is damaged, and neither prevents a start.
+        }
+    }
+
+    private boolean syncFileSystem(int logs) {
+        var all = logs < FILE_SYSTEM_SYNC_MIN ? Optional.<FileSystemSync>empty() : fileSystem();
+        try {
+            if (all.isPresent()) {
+                all.get().sync();
+                return true;
+            }
+        } catch (IOException e) {
+            // The syncs of the single files show which logs have failed.
+        }
+        return false;
+    }
+
+    private static void forEach(Map<Log, Commit> commits, Step step, Map<PartitionId, Exception> failures) {
+        commits.forEach((log, commit) -> attempt(log, () -> log.commits().run(() -> step.run(commit)), failures));
+        commits.keySet().removeIf(log -> failures.containsKey(log.id()));
+    }
+
+    private static void attempt(Log log, LogCommits.Step step, Map<PartitionId, Exception> failures) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            failures.put(log.id(), e);
+        }
+    }
+
+    private synchronized Optional<FileSystemSync> fileSystem() {
+        fileSystem = fileSystem.or(() -> FileSystemSync.open(directory));
+        return fileSystem;
+    }
+
+    /** No commit may follow. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (fileSystem.isPresent()) {
+            fileSystem.get().close();
+            fileSystem = Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.takhin.daemon.storage.log;
+
+import io.takhin.common.file.DurableFiles;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Time;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Files and directories that are being deleted: {@code .trash} beside the topics' directories. Moving one there frees
+ * its name at once, while responses that are being sent can still read it. Thread-safe.
+ */
+public final class Trash {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
+
+    /** Begins the name of an entry that outlasts a restart. */
+    private static final String KEPT = "stray-";
+
+    private static final long KEPT_MS = Duration.ofDays(1).toMillis();
+
+    private final Path directory;
+    private final Time time;
+    private final AtomicLong count = new AtomicLong();
+
+    /** When to delete each entry, on the monotonic clock. */
+    private final Map<Path, Long> dueNanos = new ConcurrentHashMap<>();
+
+    /** The trash of the logs in a directory. */
+    public Trash(Path logs, Time time) {
+        this.directory = logs.resolve(".trash");
+        this.time = time;
+    }
+
+    /** Takes over what the last run has left. */
+    public void open() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.deleteIfExists(directory);
+            Files.createDirectory(directory);
+        }
+        try (var entries = Files.newDirectoryStream(directory)) {
+            for (var entry : entries) {
+                long ageMs = time.milliseconds()
+                        - Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS)
+                                .toMillis();
+                schedule(
+                        entry,
+                        String.valueOf(entry.getFileName()).startsWith(KEPT)
+                                ? Math.clamp(KEPT_MS - ageMs, 0, KEPT_MS)
+                                : 0);
+            }
+        }
+    }
+
+    /** Removes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
+    public Path take(Path victim, long delayMs) throws IOException {
+        var target = free("", victim);
+        try {
+            Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE);
+            schedule(target, delayMs);
+        } catch (IOException e) {
+            // A full disk may have no room for the new name.
+            DurableFiles.deleteTree(victim);
+        }
+        return target;
+    }
+
+    /** Removes a file or directory that an operator may still want, and keeps it for a day. Does not sync. */
+    public void keep(Path victim, String reason) throws IOException {
+        var target = free(KEPT, victim);
+        Files.createDirectories(directory);
+        kept(victim, Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), reason);
+    }
+
+    /** Like {@link #keep}, but the file stays in place until the caller removes it. */
+    public void keepCopy(Path file, String reason) throws IOException {
+        var target = free(KEPT, file);
+        Files.createDirectories(directory);
+        try {
+            Files.createLink(target, file);
+        } catch (FileSystemException e) {
+            schedule(target, KEPT_MS);
+            Files.copy(file, target);
+        }
+        kept(file, target, reason);
+    }
+
+    private void kept(Path victim, Path target, String reason) {
+        try {
+            Files.setLastModifiedTime(target, FileTime.fromMillis(time.milliseconds()));
+        } catch (IOException e) {
+            LOG.atDebug()
+                    .setCause(e)
+                    .log("The file has another owner, so a restart counts its day from its last change");
+        }
+        schedule(target, KEPT_MS);
+        LOG.atWarn()
+                .addKeyValue("from", victim)
+                .addKeyValue("to", target)
+                .addKeyValue("reason", reason)
+                .log("Moved records to the trash, where they are deleted after a day");
+    }
+
+    private Path free(String prefix, Path victim) {
+        // The name of a partition's directory may have the maximum length already.
+        var name = String.valueOf(victim.getFileName());
+        return Stream.generate(() -> directory.resolve(
+                        prefix + name.substring(0, Math.min(name.length(), 100)) + "." + count.incrementAndGet()))
+                .filter(path -> !dueNanos.containsKey(path))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void schedule(Path entry, long delayMs) {
+        dueNanos.put(entry, time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(delayMs));
+    }
+
+    /** Deletes the entries whose delay is over. */
+    public void deleteDue() {
+        dueNanos.forEach((entry, due) -> {
+            if (time.nanoseconds() - due >= 0) {
+                try {
+                    DurableFiles.deleteTree(entry);
+                } catch (IOException e) {
+                    LOG.atWarn()
+                            .addKeyValue("path", entry)
+                            .setCause(e)
+                            .log("Could not remove deleted records from disk; will retry after the next start");
+                }
+                dueNanos.remove(entry);
+            }
+        });
+    }
+}

@@ -1,0 +1,387 @@
+package io.takhin.daemon.storage.repair;
+
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.storage.log.Commit;
+import io.takhin.daemon.storage.log.LogFiles;
+import io.takhin.daemon.storage.log.Manifest;
+import io.takhin.daemon.storage.segment.BatchBytes;
+import io.takhin.daemon.storage.segment.BatchScanner;
+import io.takhin.daemon.storage.segment.EndedTransaction;
+import io.takhin.daemon.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rebuilds a log that nothing else changes meanwhile. It keeps intact segments, and writes the others again from their
+ * intact batches and those of other replicas. One commit then replaces the manifest, so an interrupted run has changed
+ * nothing.
+ *
+ * <p>A <em>repair</em> takes all that is damaged from one intact replica. A <em>salvage</em> uses what any replica has,
+ * then batches that only their own CRC confirms, and leaves gaps for the rest. It changes nothing but the offsets that
+ * it names: a record that stays keeps the outcome of its transaction. So it writes lost markers again, and gives up the
+ * records whose outcome it does not know.
+ */
+public final class LogRebuild {
+
+    private final LogFiles files;
+    private final Manifest old;
+    private final RebuildTarget target;
+    private final List<PeerBatches> peers;
+    private final List<PeerBatches> unverifiedOfPeers;
+    private final boolean isSalvage;
+    private final RebuiltLog out;
+    private final Losses losses = new Losses();
+    private final LostOutcomes lostOutcomes;
+    private final KnownTransactions transactions;
+    /** The offsets of copied batches in this segment whose markers the old log may have lost to compaction. */
+    private final Set<Long> unconfirmed = new HashSet<>();
+
+    private final long startOffset;
+    private int copiedBatches;
+
+    private LogRebuild(
+            LogFiles files,
+            Manifest old,
+            RebuildTarget target,
+            List<ReplicaStore.Batches> peers,
+            boolean isSalvage,
+            LostOutcomes lostOutcomes)
+            throws IOException {
+        this.lostOutcomes = lostOutcomes;
+        this.files = files;
+        this.old = old;
+        this.transactions = new KnownTransactions(files, old);
+        this.target = target;
+        this.peers = peers.stream().map(PeerBatches::new).toList();
+        this.unverifiedOfPeers = peers.stream()
+                .map(peer -> new PeerBatches(offset -> peer.unverifiedFrom(offset)))
+                .toList();
+        this.isSalvage = isSalvage;
+        this.startOffset = Math.clamp(
+                old.startOffset(),
+                target.offsets().startOffset(),
+                target.offsets().endOffset());
+        this.out = new RebuiltLog(files, old, target, startOffset);
+    }
+
+    /** Repairs the records that a manifest names, and returns the number of batches that were copied. */
+    public static int repair(LogFiles files, Manifest old, RebuildTarget target, ReplicaStore.Batches peer)
+            throws IOException {
+        var rebuild = new LogRebuild(files, old, target, List.of(peer), false, new LostOutcomes());
+        var _ = rebuild.run(Math.min(old.endOffset(), target.offsets().endOffset()), _ -> true);
+        return rebuild.copiedBatches;
+    }
+
+    /** Salvages a log; its manifest is {@link Manifest#EMPTY} if that is damaged. The old files are kept for a day. */
+    public static LogLoss salvage(
+            LogFiles files,
+            Manifest old,
+            RebuildTarget target,
+            List<ReplicaStore.Batches> peers,
+            Predicate<LogLoss> accepts)
+            throws IOException {
+        OwnFiles.requireAccess(files);
+        var lostOutcomes = new LostOutcomes();
+        // Nothing is written before the result is known and accepted.
+        for (boolean writes = false; ; ) {
+            var rebuild = new LogRebuild(files, old, writes ? target : target.asDryRun(), peers, true, lostOutcomes);
+            boolean complete = rebuild.run(target.offsets().endOffset(), accepts);
+            if (complete && (writes || target.dryRun())) {
+                return rebuild.losses.total();
+            }
+            writes = complete;
+        }
+    }
+
+    /** Returns false, and changes nothing, if it has found further {@link LostOutcomes}. */
+    private boolean run(long endOffset, Predicate<LogLoss> accepts) throws IOException {
+        int known = lostOutcomes.count();
+        try (out;
+                var unverified = new UnverifiedBatches(files, old, isSalvage ? OwnFiles.list(files, old) : List.of())) {
+            for (var segment : old.segments()) {
+                if (segment.endOffset() > startOffset && out.endOffset() < endOffset) {
+                    rebuild(segment, Math.min(segment.endOffset(), endOffset), unverified);
+                }
+            }
+            fill(endOffset, unverified);
+            out.endSegment(endOffset);
+            if (lostOutcomes.count() > known) {
+                return false;
+            }
+            losses.transactions(known);
+            if (!accepts.test(losses.total())) {
+                throw new IOException("more would be lost than was accepted");
+            }
+            if (!target.dryRun()) {
+                install(out.finish(startOffset));
+            }
+            return true;
+        }
+    }
+
+    private void rebuild(Segment segment, long endOffset, UnverifiedBatches unverified) throws IOException {
+        requireWanted();
+        // Its index of transactions must know of all that are open before it.
+        boolean continues = out.transactions().open().values().stream().allMatch(producer -> {
+            var known = segment.before().byId().get(producer.id());
+            return known != null && known.offset() <= producer.offset();
+        });
+        // Nor may it keep one open whose records are all gone: replicas differ in the segments that they keep.
+        boolean revives = segment.baseOffset() > startOffset
+                && segment.before().open().size() > out.transactions().open().size();
+        boolean agrees = continues
+                && !revives
+                && !target.givenUp().overlaps(segment.baseOffset(), endOffset)
+                && !lostOutcomes.beginBefore(endOffset);
+        if (isIntact(segment) && segment.endOffset() == endOffset && agrees) {
+            out.keep(segment);
+            return;
+        }
+        boolean complete = IntactBatches.forEach(files, segment, out.endOffset(), (previousEnd, batch) -> {
+            fill(Math.min(previousEnd, endOffset), unverified);
+            if (BatchFormat.endOffsetAt(batch, 0) > endOffset) {
+                return false;
+            }
+            if (batch.getLong(0) > previousEnd || batch.getInt(BatchFormat.COUNT) == 0) {
+                giveUpUnconfirmed();
+            }
+            append(batch);
+            return true;
+        });
+        if (complete) {
+            fill(endOffset, unverified);
+        }
+        giveUpUnconfirmed();
+        out.endSegment(endOffset);
+    }
+
+    /**
+     * Reads the headers in a row, so that the result does not depend on an index, and a dry run needs to write none.
+     */
+    private boolean isIntact(Segment segment) throws IOException {
+        return IntactBatches.unlessDamaged(() -> {
+                    try (var scanner = new BatchScanner(files.file(segment.name()), segment.sizeBytes())) {
+                        // Further batches in the file would be taken for the tail of the salvaged log.
+                        return scanner.hasExactly(segment)
+                                && (!isSalvage || files.file(segment.name()).requireSize(0) == segment.sizeBytes());
+                    }
+                })
+                .orElse(false);
+    }
+
+    /** Appends the batches before an offset that any source has, and counts the offsets that none has. */
+    private void fill(long endOffset, UnverifiedBatches unverified) throws IOException {
+        while (out.endOffset() < endOffset) {
+            if (out.endOffset() >= old.endOffset() && continueFile(endOffset, unverified)) {
+                continue;
+            }
+            ByteBuffer best = null;
+            for (var peer : peers) {
+                best = earlier(best, peer, endOffset);
+            }
+            if (best == null
+                    && !isSalvage
+                    && peers.getFirst().after(out.endOffset()).isEmpty()) {
+                throw new IOException("the other replica has no records at offset " + out.endOffset());
+            }
+            var found = best != null && best.getLong(0) <= out.endOffset()
+                    ? null
+                    : unverified(unverified, best == null ? endOffset : best.getLong(0));
+            best = found == null ? best : found;
+            if (best == null) {
+                lose(endOffset);
+                return;
+            }
+            if (isSalvage && best.getInt(BatchFormat.COUNT) == 0) {
+                // It only ends a gap, and its own offset may have had a marker too.
+                long gapEnd = BatchFormat.endOffsetAt(best, 0);
+                lose(gapEnd);
+                out.skipTo(gapEnd);
+                continue;
+            }
+            if (isSalvage) {
+                lose(best.getLong(0));
+            }
+            if (found == null) {
+                copiedBatches++;
+            } else {
+                losses.unverified(BatchFormat.endOffsetAt(found, 0) - Math.max(startOffset, found.getLong(0)));
+                if (found.getLong(0) < old.endOffset()) {
+                    found.putInt(BatchFormat.LEADER_EPOCH, out.epochAt(Math.max(startOffset, found.getLong(0))));
+                }
+            }
+            copy(best);
+        }
+    }
+
+    /**
+     * Without a manifest, takes the next batch of this log's files if no damage precedes it. A gap before it is then
+     * the work of compaction, which loses nothing.
+     */
+    private boolean continueFile(long endOffset, UnverifiedBatches own) throws IOException {
+        var batch = own.after(out.endOffset()).orElse(null);
+        if (batch == null
+                || !own.isUnbrokenFrom(out.endOffset())
+                || (batch.getLong(0) < out.endOffset() && out.endOffset() > startOffset)) {
+            return false;
+        }
+        if (batch.getLong(0) >= endOffset && !own.isLastRewritten(endOffset)) {
+            return false;
+        }
+        if (BatchBytes.leavesGap(out.endOffset(), batch)) {
+            giveUpUnconfirmed();
+        }
+        if (batch.getLong(0) >= endOffset) {
+            losses.unverified(endOffset - out.endOffset());
+            out.skipTo(endOffset);
+            return true;
+        }
+        long end = BatchFormat.endOffsetAt(batch, 0);
+        if (end > endOffset) {
+            return false;
+        }
+        for (var peer : peers) {
+            var verified = earlier(null, peer, endOffset);
+            if (verified != null
+                    && verified.getInt(BatchFormat.CRC) == batch.getInt(BatchFormat.CRC)
+                    && verified.getLong(0) == batch.getLong(0)) {
+                append(verified);
+                return true;
+            }
+        }
+        losses.unverified(end - Math.max(startOffset, batch.getLong(0)));
+        append(batch);
+        return true;
+    }
+
+    /** Appends a batch that the old log does not confirm, unless it has compacted that transaction. */
+    private void copy(ByteBuffer batch) throws IOException {
+        var removed = hasTransactionalRecords(batch)
+                ? transactions.isRemoved(
+                        batch.getLong(BatchFormat.PRODUCER_ID), Math.max(startOffset, batch.getLong(0)))
+                : Optional.of(false);
+        if (removed.isEmpty() || (batch.getLong(0) >= old.endOffset() && hasTransactionalRecords(batch))) {
+            unconfirmed.add(batch.getLong(0));
+        }
+        if (removed.orElse(false)) {
+            out.skip(batch);
+        } else {
+            append(batch);
+        }
+    }
+
+    /** Called where the marker of an unconfirmed transaction may be missing. */
+    private void giveUpUnconfirmed() {
+        out.transactions().open().values().stream()
+                .filter(producer -> unconfirmed.contains(producer.offset()))
+                .forEach(producer -> lostOutcomes.add(producer, out.endOffset()));
+        unconfirmed.clear();
+    }
+
+    /** The first unverified batch that fits before an offset. Other replicas search only for what this one lacks. */
+    private @Nullable ByteBuffer unverified(BatchSource own, long endOffset) throws IOException {
+        var best = earlier(null, own, endOffset);
+        for (var peer : unverifiedOfPeers) {
+            if (best == null || best.getLong(0) > out.endOffset()) {
+                best = earlier(best, peer, endOffset);
+            }
+        }
+        return best;
+    }
+
+    private void append(ByteBuffer batch) throws IOException {
+        if (target.givenUp().overlaps(batch.getLong(0), BatchFormat.endOffsetAt(batch, 0))) {
+            var ended = out.transactions().endedBy(batch);
+            if (ended.isPresent()) {
+                appendMarker(ended.get());
+            } else {
+                out.skip(batch);
+            }
+        } else if (hasTransactionalRecords(batch) && lostOutcomes.contains(batch)) {
+            losses.lost(Math.max(startOffset, batch.getLong(0)), BatchFormat.endOffsetAt(batch, 0));
+            out.skip(batch);
+        } else {
+            out.append(batch);
+        }
+    }
+
+    private static boolean hasTransactionalRecords(ByteBuffer batch) {
+        return (batch.getShort(BatchFormat.ATTRIBUTES) & (BatchFormat.TRANSACTIONAL | BatchFormat.CONTROL))
+                == BatchFormat.TRANSACTIONAL;
+    }
+
+    /** The next batch of a source if it fits before an offset and begins before another one, otherwise that one. */
+    private @Nullable ByteBuffer earlier(@Nullable ByteBuffer other, BatchSource source, long endOffset)
+            throws IOException {
+        return source.after(out.endOffset())
+                .filter(batch -> batch.getLong(0) >= out.endOffset() || out.endOffset() == startOffset)
+                .filter(batch -> BatchFormat.endOffsetAt(batch, 0) <= endOffset)
+                .filter(batch -> other == null || batch.getLong(0) < other.getLong(0))
+                .orElse(other);
+    }
+
+    /** Gives up the offsets before one, and ends the open transactions whose markers were or may have been there. */
+    private void lose(long endOffset) throws IOException {
+        long from = out.endOffset();
+        if (from >= endOffset) {
+            return;
+        }
+        losses.lost(from, endOffset);
+        var ended = out.transactions().open().isEmpty()
+                ? Optional.of(List.<EndedTransaction>of())
+                : transactions.ended(from, from);
+        if (ended.isPresent()) {
+            for (var each : ended.get()) {
+                if (each.markerOffset() < endOffset && out.transactions().isOpen(each.producerId())) {
+                    appendMarker(each);
+                }
+            }
+            return;
+        }
+        for (var producer : out.transactions().open().values()) {
+            if (!transactions.outlastsSegment(producer.id(), producer.offset(), from)) {
+                lostOutcomes.add(producer, endOffset);
+            }
+        }
+    }
+
+    private void appendMarker(EndedTransaction ended) throws IOException {
+        out.append(BatchBytes.lostMarker(ended, out.epochAt(ended.markerOffset())));
+    }
+
+    private void requireWanted() throws IOException {
+        if (target.cancelled().getAsBoolean()) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    private void install(Manifest rebuilt) throws IOException {
+        requireWanted();
+        var replaced =
+                files.list().stream().filter(name -> !rebuilt.names(name)).toList();
+        for (var name : replaced) {
+            // Not after the commit, because the next start would discard what a crash has left.
+            var file = name.log(files.directory());
+            if (isSalvage && Files.isRegularFile(file) && Files.size(file) > 0) {
+                files.trash().keepCopy(file, "a salvage replaces the segment");
+            }
+        }
+        new Commit(files, null, rebuilt).run();
+        DurableFiles.delete(out.unfinished());
+        for (var name : replaced) {
+            files.discard(name, 0);
+        }
+        DurableFiles.syncDirectory(files.directory());
+    }
+}

@@ -1,0 +1,41 @@
+package io.takhin.daemon.storage.repair;
+
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.storage.segment.BatchBytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** The batches of another replica, fetched in chunks. */
+final class PeerBatches implements BatchSource {
+
+    private final ReplicaStore.Batches peer;
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private boolean ended;
+
+    PeerBatches(ReplicaStore.Batches peer) {
+        this.peer = peer;
+    }
+
+    @Override
+    public Optional<ByteBuffer> after(long offset) throws IOException {
+        if (!ended && !skipTo(offset)) {
+            chunk = peer.from(offset).slice();
+            if (BatchHeader.endOfWhole(chunk) < chunk.limit()
+                    || !BatchHeader.readAll(chunk).stream().allMatch(header -> header.isValid(chunk))) {
+                throw new IOException("another replica has sent an invalid batch from offset " + offset + " on");
+            }
+            ended = !skipTo(offset);
+        }
+        return ended ? Optional.empty() : Optional.of(BatchBytes.at(chunk, chunk.position()));
+    }
+
+    private boolean skipTo(long offset) {
+        while (chunk.hasRemaining() && BatchFormat.endOffsetAt(chunk, chunk.position()) <= offset) {
+            chunk.position(chunk.position() + (int) BatchFormat.sizeAt(chunk, chunk.position()));
+        }
+        return chunk.hasRemaining();
+    }
+}

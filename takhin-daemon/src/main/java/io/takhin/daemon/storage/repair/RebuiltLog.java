@@ -1,0 +1,146 @@
+package io.takhin.daemon.storage.repair;
+
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.storage.log.LeaderEpochs;
+import io.takhin.daemon.storage.log.LogFiles;
+import io.takhin.daemon.storage.log.Manifest;
+import io.takhin.daemon.storage.segment.BatchBytes;
+import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentName;
+import io.takhin.daemon.storage.segment.SegmentWriter;
+import io.takhin.daemon.storage.segment.Transactions;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PVector;
+import org.pcollections.TreePVector;
+
+/**
+ * The segments of a log that is being rebuilt: old ones that are kept, and new ones. In a dry run it follows offsets
+ * and transactions without writing. Closing it before {@link #finish} deletes the new files. Not thread-safe.
+ */
+final class RebuiltLog implements Closeable {
+
+    private final LogFiles files;
+    private final int version;
+    private final RebuildTarget target;
+    private final List<SegmentName> written = new ArrayList<>();
+    private PVector<Segment> segments = TreePVector.empty();
+    private LeaderEpochs epochs;
+    private final long knownEpochsEnd;
+    private Transactions transactions = Transactions.NONE;
+    private @Nullable SegmentWriter writer;
+    private long endOffset;
+    private boolean hasGaps;
+
+    RebuiltLog(LogFiles files, Manifest old, RebuildTarget target, long startOffset) throws IOException {
+        this.files = files;
+        this.version = 1
+                + Stream.concat(
+                                files.list().stream().filter(name -> Files.exists(name.log(files.directory()))),
+                                old.segments().stream().map(Segment::name))
+                        .mapToInt(SegmentName::version)
+                        .max()
+                        .orElse(0);
+        this.target = target;
+        this.epochs = old.epochs();
+        this.knownEpochsEnd = old.endOffset();
+        this.endOffset = startOffset;
+        this.hasGaps = old.hasGaps();
+    }
+
+    /** The file to delete when the result is committed, see {@link OwnFiles#unfinished}. */
+    Path unfinished() {
+        return OwnFiles.unfinished(version).log(files.directory());
+    }
+
+    long endOffset() {
+        return endOffset;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** The leader epoch of the next batch, as far as it is known. */
+    int epochAt(long offset) {
+        return Math.max(0, epochs.at(offset));
+    }
+
+    /** Continues with a segment of the old log. */
+    void keep(Segment segment) throws IOException {
+        endSegment(segment.baseOffset());
+        segments = segments.plus(segment);
+        transactions = segment.after();
+        endOffset = segment.endOffset();
+    }
+
+    /** Appends a batch. Only the first one may begin before the end offset. */
+    void append(ByteBuffer batch) throws IOException {
+        if (writer != null && writer.segment().sizeBytes() + batch.limit() > target.segmentBytes()) {
+            endSegment(endOffset);
+        }
+        if (!target.dryRun()) {
+            if (writer == null) {
+                if (written.isEmpty()) {
+                    files.createDirectory();
+                    Files.write(unfinished(), new byte[0]);
+                    DurableFiles.syncDirectory(files.directory());
+                }
+                written.add(new SegmentName(Math.min(endOffset, batch.getLong(0)), version));
+                writer = new SegmentWriter(
+                        files.directory(), Segment.empty(written.getLast(), transactions, target.nowMs()));
+            }
+            writer.append(batch);
+        }
+        hasGaps |= BatchBytes.leavesGap(endOffset, batch);
+        epochs = batch.getLong(0) < knownEpochsEnd ? epochs : epochs.plus(batch);
+        transactions = transactions.plus(batch);
+        endOffset = BatchFormat.endOffsetAt(batch, 0);
+    }
+
+    /** Leaves a gap in place of a batch. */
+    void skip(ByteBuffer batch) throws IOException {
+        append(BatchBytes.endOfGap(BatchFormat.endOffsetAt(batch, 0), batch.getInt(BatchFormat.LEADER_EPOCH)));
+    }
+
+    /** Leaves a gap up to an offset. */
+    void skipTo(long offset) throws IOException {
+        if (endOffset < offset) {
+            append(BatchBytes.endOfGap(offset, epochAt(offset - 1)));
+        }
+    }
+
+    /** Ends the new segment, if there is one, with a gap up to an offset. */
+    void endSegment(long offset) throws IOException {
+        skipTo(offset);
+        if (writer != null) {
+            segments = segments.plus(writer.finish());
+            writer.close();
+            writer = null;
+        }
+    }
+
+    /** The manifest of the result. Compaction begins again, because other replicas may have kept older records. */
+    Manifest finish(long startOffset) {
+        written.clear();
+        return new Manifest(0, segments, epochs.before(endOffset), 0, hasGaps).startingAt(startOffset);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (writer != null) {
+            writer.close();
+        }
+        for (var name : written) {
+            files.discard(name, 0);
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.takhin.daemon.direct;
+
+import static io.takhin.daemon.port.Records.WAIT_SECONDS;
+import static io.takhin.daemon.port.Records.batch;
+import static io.takhin.daemon.port.Records.done;
+import static io.takhin.daemon.port.Records.durable;
+import static io.takhin.daemon.port.Records.readAt;
+import static io.takhin.daemon.port.Records.refused;
+import static io.takhin.daemon.port.Records.valuesFrom;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
+import io.takhin.common.admin.topic.Change;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DurableFiles;
+import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.NewTopic;
+import io.takhin.daemon.port.RecordedFaults;
+import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.OffsetQuery;
+import io.takhin.daemon.storage.DiskLogStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A standalone node reports a damaged log, serves the rest, and needs no restart to end the report. */
+class StandaloneDamageTest {
+
+    private static final String SEGMENT = "00000000000000000000.log";
+
+    @TempDir
+    Path data;
+
+    private final RecordedFaults faults = new RecordedFaults();
+    private DiskLogStore logs;
+    private DirectBackend backend;
+    private PartitionId orders;
+    private PartitionId other;
+    private Path files;
+
+    @BeforeEach
+    void fillAndStop() throws Exception {
+        start();
+        var topic = done(backend.createTopic(new NewTopic("orders", 2, 1, Map.of()), ChangeOptions.DEFAULT));
+        orders = topic.partition(0);
+        other = topic.partition(1);
+        files = data.resolve("logs").resolve(topic.id().toString()).resolve("orders-0");
+        for (var value : List.of("a", "b", "c")) {
+            append(orders, value);
+        }
+        backend.close();
+    }
+
+    @AfterEach
+    void hasNoFaultThatLastsUntilARestart() {
+        backend.close();
+        assertEquals(List.of(), faults.storage());
+        faults.assertNoBug();
+    }
+
+    private void start() throws IOException {
+        logs = (DiskLogStore) DirectFixture.realLogs(data);
+        backend = DirectFixture.start(data, DirectFixture.settings(new FlushPolicy.Always()), logs, faults);
+    }
+
+    private long append(PartitionId partition, String value) throws Exception {
+        return done(backend.append(partition, durable(batch(value)))).baseOffset();
+    }
+
+    private void flip(int offset) throws IOException {
+        var bytes = Files.readAllBytes(files.resolve(SEGMENT));
+        bytes[bytes.length / 3 * (offset + 1) - 2] ^= 1;
+        Files.write(files.resolve(SEGMENT), bytes);
+    }
+
+    private ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.@Nullable Loss accepted) {
+        return backend.admin()
+                .salvage(
+                        new ClusterRecoverPartition.Request("orders", 0, accepted == null, accepted),
+                        Duration.ofSeconds(WAIT_SECONDS));
+    }
+
+    @Test
+    void servesTheIntactRecordsUntilATrimEndsTheReport() throws Exception {
+        // Given
+        flip(0);
+
+        // When
+        start();
+
+        // Then
+        assertEquals(
+                Reason.STORAGE_FAILED,
+                refused(backend.offsetAt(orders, new OffsetQuery.AtTime(0, Isolation.READ_UNCOMMITTED))));
+        assertEquals(Reason.STORAGE_FAILED, refused(backend.read(orders, readAt(0))));
+        assertEquals(3, append(orders, "d"));
+        assertEquals("1=b", valuesFrom(backend, orders, 1).getFirst());
+        assertEquals(Set.of(orders), logs.damages().keySet());
+        done(backend.trim(orders, 3, ChangeOptions.DEFAULT));
+        assertEquals(Map.of(), logs.damages());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continuesAfterAnAppendOrItsFlushFindsTheSegmentDeleted(boolean isOpen) throws Exception {
+        // Given
+        start();
+        valuesFrom(backend, orders, 0);
+        if (isOpen) {
+            append(orders, "d");
+        }
+        Files.delete(files.resolve(SEGMENT));
+
+        // When
+        var outcome = backend.append(orders, durable(batch("lost"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
+
+        // Then
+        assertInstanceOf(Outcome.Unknown.class, outcome);
+        long offset = append(orders, "e");
+        assertEquals(List.of(offset + "=e"), valuesFrom(backend, orders, offset));
+        assertEquals(Set.of(orders), logs.damages().keySet());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"manifest, 1", SEGMENT + ", 3", "'', 3"})
+    void startsWithoutAFileAndContinuesAfterASalvage(String file, int lost) throws Exception {
+        // Given
+        flip(2);
+        DurableFiles.deleteTree(files.resolve(file));
+        start();
+        append(other, "x");
+        var shown = salvage(null).loss();
+        var reported = logs.damages().keySet();
+
+        // When
+        var reply = salvage(shown);
+
+        // Then
+        assertEquals(Set.of(orders), reported);
+        assertEquals(lost, shown.lostOffsets());
+        assertEquals(shown, reply.loss());
+        assertEquals(Map.of(), logs.damages());
+        assertEquals(3, append(orders, "d"));
+        backend.close();
+        start();
+        assertEquals(Change.UNCHANGED, salvage(null).change());
+        assertEquals(List.of("3=d"), valuesFrom(backend, orders, 3));
+    }
+
+    @Test
+    void refusesToLoseMoreThanWasShown() throws Exception {
+        // Given
+        flip(0);
+        start();
+        var shown = salvage(null).loss();
+        flip(2);
+
+        // When
+        var refusal = assertThrows(TakhinException.class, () -> salvage(shown));
+
+        // Then
+        assertEquals(ErrorCode.CONFLICT, refusal.error().code());
+        assertEquals(Set.of(orders), logs.damages().keySet());
+    }
+}

@@ -1,0 +1,86 @@
+package io.takhin.daemon.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.takhin.daemon.storage.disk.FileFaults;
+import io.takhin.testing.Seeds;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The real store in random histories of appends, transactions, compactions, trims, snapshots, rests and repairs, with a
+ * kill, a power loss or a full disk at any file operation, and with damage to any file or directory.
+ *
+ * <ul>
+ *   <li>Every answer equals that of a model. A request fails only if the disk is full or the log has reported damage.
+ *   <li>Crashes, a full disk, and faults in indexes, the partition table or other logs are never reported as damage.
+ *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
+ *       record, and leaves the same as an intact replica that gives up those offsets.
+ * </ul>
+ *
+ * <p>Each of the {@link Seeds} is one history.
+ */
+class StoreSimulationTest {
+    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger("io.takhin");
+
+    @BeforeAll
+    static void quiet() {
+        LOGGER.setLevel(Level.OFF);
+    }
+
+    @AfterAll
+    static void loud() {
+        LOGGER.setLevel(null);
+    }
+
+    @Test
+    void aFewHistoriesPassAndHaveEveryKindOfEvent() {
+        // Given
+        var missing = new TreeSet<>(List.of(
+                "standalone",
+                "replica",
+                "interrupted",
+                "power loss",
+                "full disk",
+                "damage",
+                "repair",
+                "salvage",
+                ".log]",
+                ".blocks]",
+                ".txns]",
+                "manifest]",
+                "offsets]"));
+        Stream.of(FileFaults.Kind.values()).forEach(kind -> missing.add(kind.name()));
+
+        // When
+        new Seeds(1, 150)
+                .forEach(seed -> new StoreSimulation(seed).run().forEach(event -> missing.removeIf(event::contains)));
+
+        // Then
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void logsEqualTheirModelOrReportDamage() {
+        Seeds.byDefault(151, 1200).forEach(seed -> new StoreSimulation(seed).run());
+    }
+
+    @Test
+    void aSeedRepeatsItsHistory() {
+        new Seeds(1, 10)
+                .forEach(seed -> assertEquals(new StoreSimulation(seed).run(), new StoreSimulation(seed).run()));
+    }
+}
