@@ -100,6 +100,9 @@ public final class ChangeDriver {
             reached.clear();
             sinceNanos = groups.time().nanoTime();
         }
+        if (reached.isEmpty() && !isRemainderVerified(change)) {
+            return false;
+        }
         for (var group : order(change.goal())) {
             if (!reached.contains(group) && !reach(group, change)) {
                 return false;
@@ -154,13 +157,6 @@ public final class ChangeDriver {
                 transferLeadership(group, leader.get(), current.voters(), goal);
                 return false;
             }
-            var remaining = change.steps().getLast().voters();
-            if (group instanceof DataGroupMember data
-                    && !change.rollingBack()
-                    && remaining.size() == 1
-                    && goal.voters().size() < current.voters().size()) {
-                soleReplicas.requireVerified(data, remaining.getFirst().id());
-            }
             group.changeMembers(leader.get(), current, goal);
             return true;
         } catch (IOException e) {
@@ -168,6 +164,34 @@ public final class ChangeDriver {
             cancelStaging(group, leader.get(), change);
             return false;
         }
+    }
+
+    /**
+     * Whether a change that leaves one voter may begin. All data groups are verified first, because a node gives up
+     * leadership while it repairs a replica.
+     */
+    private boolean isRemainderVerified(MembershipChange change) {
+        var remaining = change.steps().getLast().voters();
+        if (change.rollingBack()
+                || remaining.size() != 1
+                || change.before().voters().size() == 1) {
+            return true;
+        }
+        boolean verified = true;
+        for (var group : order(change.goal())) {
+            try {
+                if (group instanceof DataGroupMember data) {
+                    soleReplicas.requireVerified(
+                            data,
+                            remaining.getFirst().id(),
+                            Integer.toUnsignedLong(change.id().hashCode()));
+                }
+            } catch (IOException e) {
+                logDelay(group, change, String.valueOf(e.getMessage()));
+                verified = false;
+            }
+        }
+        return verified;
     }
 
     private void logDelay(RaftReplica group, MembershipChange change, String reason) {

@@ -13,17 +13,17 @@ import java.io.IOException;
 public record SoleReplicas(Peers peers) {
 
     /**
-     * Returns if a member has verified its records since the members last changed, and makes it start that otherwise.
-     * Blocks for one request.
+     * Returns if a member has verified its records for an occasion, and makes it start that otherwise. Blocks for one
+     * request.
      *
+     * @param occasion identifies the change, also across elections; not negative
      * @throws IOException until then, and for as long as it is damaged
      */
-    public void requireVerified(DataGroupMember group, int nodeId) throws IOException {
+    public void requireVerified(DataGroupMember group, int nodeId, long occasion) throws IOException {
         // A node that has yet to join copies only verified records.
         for (var member :
                 group.members().stream().filter(each -> each.id() == nodeId).toList()) {
-            var query = new ReplicaQuery.Verified(
-                    Math.max(group.membershipIndex(), group.machine().adoptedIndex()));
+            var query = new ReplicaQuery.Verified(occasion);
             if (peers.source(group.id(), member).query(RecordJson.toBytes(query))[0] == 0) {
                 throw new IOException("node " + nodeId + " has not verified all its records yet");
             }

@@ -54,13 +54,13 @@ public final class MemberDriver {
             return;
         }
         try {
+            if (placement.nodes().size() == 1
+                    && goal.voters().size() < current.voters().size()) {
+                soleReplicas.requireVerified(group, placement.nodes().getFirst(), placement.version());
+            } else if (current.voters().size() == 1 && goal.voters().size() > 1) {
+                soleReplicas.requireVerified(group, group.nodeId(), placement.version());
+            }
             if (goal.votes(group.nodeId())) {
-                if (placement.nodes().size() == 1
-                        && goal.voters().size() < current.voters().size()) {
-                    soleReplicas.requireVerified(group, placement.nodes().getFirst());
-                } else if (current.voters().size() == 1 && goal.voters().size() > 1) {
-                    soleReplicas.requireVerified(group, group.nodeId());
-                }
                 group.changeMembers(self.get(), current, goal);
                 delayed.remove(placement.group());
                 LOG.atInfo()
