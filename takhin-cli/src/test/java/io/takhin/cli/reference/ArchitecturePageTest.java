@@ -25,8 +25,7 @@ class ArchitecturePageTest {
 
     private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+/)?([A-Z][a-z]+[A-Za-z]*)(?:[.(][^`]*)?`");
     private static final Pattern MEMBER = Pattern.compile("`([A-Z][a-z]+[A-Za-z]*)\\.([A-Za-z]+)[`(]");
-    private static final Set<String> OF_OTHERS =
-            Set.of("UnifiedLog", "Optional", "Thread", "RuntimeException", "Error");
+    private static final Set<String> OF_OTHERS = Set.of("Optional", "Thread", "RuntimeException", "Error");
 
     private final String page;
 

@@ -17,8 +17,8 @@ import java.util.List;
  */
 record DirectSalvage(DirectPorts ports, ServedPartitions partitions, AppendWorkers workers) {
 
-    ClusterRecoverPartition.Reply run(ClusterRecoverPartition.Request asked) {
-        var request = SalvageRequest.of(asked, ports.store().image());
+    ClusterRecoverPartition.Reply run(ClusterRecoverPartition.Request rpcRequest) {
+        var request = SalvageRequest.of(rpcRequest, ports.store().image());
         var partition = partitions
                 .find(request.partition())
                 .orElseThrow(() -> request.failure("its topic was deleted", Applied.NO));

@@ -1,12 +1,12 @@
 package io.takhin.daemon.metadata;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.LogSummary;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The entries of {@link ChroniclePartitionTable}. Keys and values have fixed sizes. A value ends with the CRC-32C of
@@ -73,9 +73,6 @@ final class SummaryCodec {
     }
 
     private static int checksum(byte[] key, byte[] value) {
-        var crc = new CRC32C();
-        crc.update(key);
-        crc.update(value, 0, CHECKSUM_AT);
-        return (int) crc.getValue();
+        return Checksums.crc32c(ByteBuffer.wrap(key), ByteBuffer.wrap(value, 0, CHECKSUM_AT));
     }
 }

@@ -15,6 +15,7 @@ import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.PartitionTable;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.port.log.SalvageRequest;
 import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -22,14 +23,9 @@ import io.takhin.daemon.storage.digest.LogHasher;
 import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.LogOpener;
-import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.log.ManifestFile;
 import io.takhin.daemon.storage.log.SharedSyncs;
 import io.takhin.daemon.storage.log.Trash;
-import io.takhin.daemon.storage.repair.IntactBatches;
-import io.takhin.daemon.storage.repair.LogRebuild;
-import io.takhin.daemon.storage.repair.RebuildTarget;
-import io.takhin.daemon.storage.repair.UnverifiedBatches;
 import io.takhin.daemon.storage.segment.SegmentName;
 import io.takhin.daemon.storage.validate.AppendValidator;
 import java.io.IOException;
@@ -389,24 +385,12 @@ public final class DiskLogStore implements ReplicaStore {
     @Override
     public OptionalInt repair(TopicState topic, PartitionId partition, OffsetRange offsets, Batches source)
             throws IOException {
-        var slot = slot(topic, partition, offsets);
-        if (!Files.exists(parts.files(topic, partition).directory())) {
-            // Nothing is left that the caller would have to keep until it has read the source.
-            empty(topic, partition);
-            return OptionalInt.of(0);
-        }
-        return slot.rebuild((files, manifest) ->
-                manifest.isEmpty() || manifest.get().hasGaps() || slot.config().compact
-                        ? OptionalInt.empty()
-                        : OptionalInt.of(LogRebuild.repair(
-                                files, manifest.get(), target(slot, offsets, LostOffsets.NONE, false), source)));
+        return new LogRepairs(slot(topic, partition, offsets)).repair(offsets, source);
     }
 
     @Override
     public void empty(TopicState topic, PartitionId partition) throws IOException {
-        var _ = slot(topic, partition, OffsetRange.EMPTY)
-                .rebuild((files, _) ->
-                        Files.exists(files.directory()) ? parts.trash().take(files.directory(), 0) : files.directory());
+        new LogRepairs(slot(topic, partition, OffsetRange.EMPTY)).empty();
     }
 
     @Override
@@ -418,60 +402,28 @@ public final class DiskLogStore implements ReplicaStore {
             boolean dryRun,
             Predicate<LogLoss> accepts)
             throws IOException {
-        var slot = slot(topic, partition, offsets);
-        LogSlot.FileOperation<LogLoss> salvage = (files, manifest) -> LogRebuild.salvage(
-                files,
-                manifest.orElse(Manifest.EMPTY),
-                target(slot, offsets, LostOffsets.NONE, dryRun),
-                others,
-                accepts);
-        if (dryRun) {
-            return slot.examine(salvage);
+        var loss = new LogRepairs(slot(topic, partition, offsets)).salvage(offsets, others, dryRun, accepts);
+        if (!dryRun) {
+            requireNone(flush(List.of(partition)));
         }
-        var loss = slot.rebuild(salvage);
-        slot.reopen(offsets, LogSlot.End.EXACT);
-        requireNone(flush(List.of(partition)));
         return loss;
     }
 
     @Override
     public void giveUp(PartitionId partition, LostOffsets lost) throws IOException {
-        var slot = find(partition).orElseThrow(ClosedChannelException::new);
-        var damage = new LazyLog(slot).findDamage();
-        if (damage.isPresent()) {
-            throw new DamagedLogException(damage.get());
-        }
-        var offsets = slot.offsets();
-        var _ = slot.rebuild((files, manifest) -> LogRebuild.salvage(
-                files,
-                manifest.orElse(Manifest.EMPTY),
-                target(slot, offsets, lost, false),
-                List.of(),
-                loss -> loss.lostOffsets() == 0));
-        slot.reopen(offsets, LogSlot.End.EXACT);
-    }
-
-    private RebuildTarget target(LogSlot slot, OffsetRange offsets, LostOffsets givenUp, boolean dryRun) {
-        return new RebuildTarget(
-                offsets, givenUp, slot.config().segmentSize(), parts.time().milliseconds(), dryRun, slot::isRemoved);
+        new LogRepairs(find(partition).orElseThrow(ClosedChannelException::new)).giveUp(lost);
     }
 
     @Override
     public ByteBuffer validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
         var slot = logs.get(partition);
-        return slot == null
-                ? ByteBuffer.allocate(0)
-                : slot.examine((files, manifest) ->
-                        IntactBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
+        return slot == null ? ByteBuffer.allocate(0) : new LogRepairs(slot).validBatches(offset, bytesMax);
     }
 
     @Override
     public ByteBuffer unverifiedBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
         var slot = logs.get(partition);
-        return slot == null
-                ? ByteBuffer.allocate(0)
-                : slot.examine((files, manifest) ->
-                        UnverifiedBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
+        return slot == null ? ByteBuffer.allocate(0) : new LogRepairs(slot).unverifiedBatches(offset, bytesMax);
     }
 
     @Override
@@ -507,8 +459,8 @@ public final class DiskLogStore implements ReplicaStore {
                             id,
                             problem
                                     + ". No other node has a copy: restore the files and restart the node, or see what"
-                                    + " would be lost without them: takhin recover partition "
-                                    + slot.topic().name() + " " + id.partition() + " --dry-run")));
+                                    + " would be lost without them: "
+                                    + SalvageRequest.dryRunCommand(slot.topic(), id))));
         }
         return texts;
     }

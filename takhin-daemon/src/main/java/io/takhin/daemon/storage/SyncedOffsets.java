@@ -46,7 +46,7 @@ final class SyncedOffsets {
     private final Map<PartitionId, Entry> entries = new ConcurrentHashMap<>();
 
     /**
-     * The logs that the next {@link #sync} looks at. It asks them itself, so that no older state follows a newer one.
+     * The logs that the next {@link #sync} looks at. It reads them itself, so that no older state follows a newer one.
      */
     private final Map<PartitionId, Supplier<Manifest>> pending = new ConcurrentHashMap<>();
 
@@ -54,7 +54,7 @@ final class SyncedOffsets {
     private long bytes = -1;
 
     /** Whether the file lacks some entries. Changed only with the monitor. */
-    private volatile boolean behind;
+    private volatile boolean needsRewrite;
 
     /** What is synced of a log. */
     record Entry(OffsetRange offsets, int checksum) {
@@ -98,7 +98,7 @@ final class SyncedOffsets {
 
     /** Whether the file demands all records of a log before an offset. */
     boolean reaches(PartitionId id, long endOffset) {
-        return get(id).offsets().endOffset() >= endOffset && !behind;
+        return get(id).offsets().endOffset() >= endOffset && !needsRewrite;
     }
 
     /** Lets the next {@link #sync} record the synced state of a log. */
@@ -148,17 +148,17 @@ final class SyncedOffsets {
                     .filter(entry -> !entry.equals(get(id)))
                     .ifPresent(entry -> changes.put(id, entry));
         }
-        if (file != null && (behind || !changes.isEmpty())) {
+        if (file != null && (needsRewrite || !changes.isEmpty())) {
             write(file, changes);
         }
     }
 
     private void write(Path target, Map<PartitionId, Entry> changes) throws IOException {
-        boolean appends = !behind
+        boolean appends = !needsRewrite
                 && bytes < 2L * entries.size() * ENTRY_BYTES + OUTDATED_BYTES_MIN
                 && Files.isRegularFile(target)
                 && Files.size(target) == bytes;
-        behind = true;
+        needsRewrite = true;
         entries.putAll(changes);
         if (appends) {
             try (var out = FileChannel.open(target, StandardOpenOption.WRITE)) {
@@ -172,7 +172,7 @@ final class SyncedOffsets {
             DurableFiles.replace(target, content);
             bytes = content.length;
         }
-        behind = false;
+        needsRewrite = false;
     }
 
     private static byte[] toBytes(Map<PartitionId, Entry> entries) {

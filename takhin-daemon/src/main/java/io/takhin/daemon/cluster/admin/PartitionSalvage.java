@@ -57,10 +57,10 @@ record PartitionSalvage(
         }
     }
 
-    ClusterRecoverPartition.Reply run(ClusterRecoverPartition.Request asked, Duration timeout) {
+    ClusterRecoverPartition.Reply run(ClusterRecoverPartition.Request rpcRequest, Duration timeout) {
         long deadline = peers.time().nanoTime() + timeout.toNanos();
         metadata.refresh(timeout);
-        var request = SalvageRequest.of(asked, metadata.image());
+        var request = SalvageRequest.of(rpcRequest, metadata.image());
         var applied = Applied.NO;
         try {
             var unreachable = new ArrayList<String>();
@@ -149,7 +149,7 @@ record PartitionSalvage(
         var lost = replica.result.loss().lost();
         if (!lost.isEmpty()) {
             var command = DataGroup.toBytes(new DataCommand.GiveUp(request.partition(), lost));
-            var timeout = Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()));
+            var timeout = left(deadline);
             var _ = await(locations.client(ids.number(replica.group)).command(command, timeout), deadline)
                     .filter(Outcome.Done.class::isInstance)
                     .orElseThrow(() -> request.failure("its data group has not recorded the loss", Applied.UNKNOWN));
@@ -227,15 +227,16 @@ record PartitionSalvage(
     /** The answer of a node; empty if the request has failed. */
     private <T> Optional<T> await(CompletableFuture<T> answer, long deadline) throws TimeoutException {
         try {
-            return Optional.of(peers.time()
-                    .get(
-                            answer,
-                            Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()))));
+            return Optional.of(peers.time().get(answer, left(deadline)));
         } catch (ExecutionException e) {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TimeoutException("interrupted");
         }
+    }
+
+    private Duration left(long deadline) {
+        return Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()));
     }
 }

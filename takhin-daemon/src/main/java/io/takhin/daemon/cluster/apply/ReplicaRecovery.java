@@ -45,7 +45,7 @@ final class ReplicaRecovery {
     private long index = -1;
     private final EntryParts parts = new EntryParts();
 
-    /** An attempt for a group whose newest image is {@code newest}. */
+    /** An attempt for a data group whose newest image is {@code newest}. */
     ReplicaRecovery(
             Supplier<DataGroupImage> newest,
             Replicas replicas,

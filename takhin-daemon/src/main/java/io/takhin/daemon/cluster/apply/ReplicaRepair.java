@@ -10,6 +10,7 @@ import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
+import io.takhin.daemon.port.log.SalvageRequest;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.util.List;
@@ -295,6 +296,6 @@ final class ReplicaRepair {
 
     private String advice(TopicState topic) {
         return "; no other node can provide the records now. If no intact replica returns, see what would be lost"
-                + " without it: takhin recover partition " + topic.name() + " " + partition.partition() + " --dry-run";
+                + " without it: " + SalvageRequest.dryRunCommand(topic, partition);
     }
 }

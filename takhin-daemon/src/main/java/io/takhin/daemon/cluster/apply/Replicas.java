@@ -146,7 +146,7 @@ public final class Replicas {
      * Opens the logs of all groups' topics. Each is then reverted to the image of the newest group that has it. A log
      * that ends earlier is damaged, unless it is incomplete, or released and so left to a newer group.
      *
-     * @param incomplete the {@link DataSnapshot#incomplete} partitions of the groups' snapshots, by the group's number
+     * @param incomplete the {@link DataSnapshot#incomplete} partitions of each data group's snapshot, by its number
      */
     public synchronized void open(
             Collection<DataGroupImage> groups, Map<Integer, Set<PartitionId>> incomplete, LogStore.Progress progress)

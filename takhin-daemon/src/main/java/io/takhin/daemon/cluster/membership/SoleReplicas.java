@@ -13,8 +13,8 @@ import java.io.IOException;
 public record SoleReplicas(Peers peers) {
 
     /**
-     * Returns if a member has verified its records for an occasion, and makes it start that otherwise. Blocks for one
-     * request.
+     * Requires that a member has verified its records for an occasion, and makes it start that otherwise. Blocks for
+     * one request.
      *
      * @param occasion identifies the change, also across elections; not negative
      * @throws IOException until then, and for as long as it is damaged

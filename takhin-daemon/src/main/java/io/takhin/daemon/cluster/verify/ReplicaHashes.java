@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.verify;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
@@ -12,7 +13,6 @@ import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -122,7 +122,7 @@ public final class ReplicaHashes {
             var newest = groups.metadata().machine().newest();
             var bytes = RecordJson.toBytes(new Events(
                     newest.image().asEvents().stream().map(String::valueOf).toList()));
-            var digest = sha256();
+            var digest = Checksums.sha256();
             digest.update(bytes);
             return new Hashes(newest.index(), List.of(Hashed.of(new LogDigest(text(digest), bytes.length, 0, false))));
         }
@@ -181,14 +181,6 @@ public final class ReplicaHashes {
         if (log.startOffset() != state.startOffset() || log.highWatermark() != state.endOffset()) {
             throw new IOException("its log has the offsets " + log.startOffset() + " to " + log.highWatermark()
                     + " instead of " + state.startOffset() + " to " + state.endOffset());
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  */
 public final class Verification {
 
-    /** Maximum number of attempts for a group whose metadata changes, or whose nodes do not answer. */
+    /** Maximum number of attempts for a Raft group whose metadata changes, or whose nodes do not answer. */
     private static final int TRIES = 5;
 
     /** How long a group is compared again while it has no leader or its members are changing. */

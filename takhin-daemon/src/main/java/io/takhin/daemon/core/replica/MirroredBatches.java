@@ -41,7 +41,7 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
 
     /**
      * The producer id that a batch of the source gets here; negative ones stand for none. Batches within and outside of
-     * transactions never share one: Kafka can't recover a log in which an open transaction has both kinds.
+     * transactions never share one: Kafka's rules allow a producer no other records while its transaction is open.
      */
     public static long producerId(long atSource, boolean transactional) {
         if (atSource < 0) {

@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * What the salvage of a damaged log gives up.
  *
- * @param lostOffsets the number of offsets without a valid batch in any replica; in a compacted log, not all of them
- *     had a record
+ * @param lostOffsets the number of offsets that are given up; in a compacted log, not all of them had a record
  * @param lost those offsets in ascending order, in at most {@link #RANGES_MAX} ranges; the last one spans all further
  *     ones
  * @param unverifiedOffsets the number of offsets whose batches are kept because of their own CRC, although no manifest

@@ -43,6 +43,11 @@ public record SalvageRequest(TopicState topic, PartitionId partition, boolean dr
         return new SalvageRequest(topic, topic.partition(request.partition()), request.dryRun(), accepted);
     }
 
+    /** The command that shows what the salvage of a partition would lose. */
+    public static String dryRunCommand(TopicState topic, PartitionId partition) {
+        return "takhin recover partition " + topic.name() + " " + partition.partition() + " --dry-run";
+    }
+
     /** The partition in messages. */
     public String name() {
         return topic.name() + "-" + partition.partition();

@@ -9,7 +9,8 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Tells which batches of a segment belong to aborted transactions. They must be passed in the order of their offsets.
+ * Determines which batches of a segment belong to aborted transactions. They must be passed in the order of their
+ * offsets.
  */
 final class AbortedBatches {
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory the directory of all logs, {@code <data>/logs}; owned by one process
  * @param openThreads number of logs opened in parallel at start-up
- * @param checkpointInterval how often manifests are written; after a crash, everything after them is read again
+ * @param checkpointInterval how often manifests are written; after a crash, a standalone node reads the later records
+ *     again
  * @param cleanerInterval how often compaction runs
  * @param cleanerBufferBytes memory for the key table of compaction; 24 bytes for each key
  * @param decompressedBytesMax maximum size of one batch after decompression; larger batches are rejected, and

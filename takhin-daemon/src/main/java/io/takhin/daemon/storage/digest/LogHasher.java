@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.digest;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.PartitionLog;
@@ -8,7 +9,6 @@ import io.takhin.daemon.storage.segment.BatchBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -55,12 +55,12 @@ public final class LogHasher {
     }
 
     private synchronized long sumOfKeys(RangeScan scan) throws IOException {
-        return new KeyHashes(scan, sha256(), decompressedBytesMax, tableBytesMax).sum();
+        return new KeyHashes(scan, Checksums.sha256(), decompressedBytesMax, tableBytesMax).sum();
     }
 
     /** Hashes batches as they are stored, and finds the last trace of a compaction. */
     private static final class Batches implements RangeScan.Visitor {
-        private final MessageDigest digest = sha256();
+        private final MessageDigest digest = Checksums.sha256();
         private final long exactOffset;
         private long bytes;
         private long endOffset;
@@ -89,14 +89,6 @@ public final class LogHasher {
             bytes += batch.limit();
             endOffset = end;
             return true;
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

@@ -37,11 +37,6 @@ public final class Log {
 
     private static final Logger LOG = LoggerFactory.getLogger(Log.class);
 
-    /** A roll by segment.ms waits while a segment is both small and young, because clients choose the timestamps. */
-    private static final int SMALL_BYTES = 1 << 20;
-
-    private static final long YOUNG_MS = 60_000;
-
     private final LogFiles files;
     private final Supplier<LogConfig> config;
     private final Time time;
@@ -228,20 +223,7 @@ public final class Log {
     }
 
     private boolean mustRoll(Segment active, ByteBuffer batch, LogConfig settings, long nowMs) {
-        if (active.sizeBytes() + batch.limit() > settings.segmentSize() || files.isDamaged(active)) {
-            return true;
-        }
-        var times = active.times();
-        if (active.sizeBytes() < SMALL_BYTES && Math.abs(nowMs - times.createdMs()) < YOUNG_MS) {
-            return false;
-        }
-        long ageMs = times.firstTimestampMs() < 0
-                ? nowMs - times.createdMs()
-                : batch.getLong(BatchFormat.MAX_TIMESTAMP) - times.firstTimestampMs();
-        long jitterMs = Math.floorMod(
-                id().hashCode() + times.createdMs(),
-                Math.max(1, Math.min(settings.segmentJitterMs, settings.segmentMs)));
-        return ageMs > settings.maxSegmentMs() - jitterMs;
+        return files.isDamaged(active) || RollPolicy.isDue(id(), active, batch, settings, nowMs);
     }
 
     /** See {@link PartitionLog#advanceHighWatermark}. */

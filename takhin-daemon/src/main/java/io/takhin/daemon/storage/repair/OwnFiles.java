@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tells the segment files of a log from those of another one that were put in their place. Their batches have valid
- * CRCs and often the right offsets, so only a manifest shows the difference.
+ * Distinguishes the segment files of a log from those of another one that were put in their place. Their batches have
+ * valid CRCs and often the right offsets, so only a manifest shows the difference.
  */
 final class OwnFiles {
 

@@ -13,7 +13,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 /** Single record batches, each in a buffer of its own from index 0 to the limit. */
 public final class BatchBytes {
 
-    /** Tells a {@link #lostMarker} from the original, and keeps it out of searches by time. */
+    /** Distinguishes a {@link #lostMarker} from the original, and keeps it out of searches by time. */
     private static final long LOST_MARKER_TIMESTAMP_MS = 0;
 
     private BatchBytes() {}
@@ -34,7 +34,7 @@ public final class BatchBytes {
                 || header.getInt(BatchFormat.COUNT) <= header.getInt(BatchFormat.LAST_OFFSET_DELTA);
     }
 
-    /** A batch without records, which tells readers that a gap in the offsets ends before {@code endOffset}. */
+    /** A batch without records, which shows readers that a gap in the offsets ends before {@code endOffset}. */
     public static ByteBuffer endOfGap(long endOffset, int leaderEpoch) {
         var batch = ByteBuffer.allocate(BatchFormat.RECORDS);
         DefaultRecordBatch.writeEmptyHeader(

@@ -39,7 +39,7 @@ public final class SegmentFile {
     /**
      * An open file, which its last user closes.
      *
-     * @param key tells the file from another one of the same name
+     * @param key distinguishes the file from another one of the same name
      */
     record Descriptor(FileChannel channel, @Nullable Object key, AtomicInteger users) implements Closeable {
 

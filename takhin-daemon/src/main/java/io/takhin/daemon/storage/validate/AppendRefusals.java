@@ -33,7 +33,7 @@ import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 
-/** Maps the exceptions that Kafka's log throws for a batch to rejections. */
+/** Maps the exceptions that Kafka's validator throws for a batch to rejections. */
 final class AppendRefusals {
 
     /** Maximum number of invalid records listed in a rejection. A batch may have a million. */

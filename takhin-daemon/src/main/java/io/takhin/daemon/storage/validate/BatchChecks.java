@@ -15,7 +15,7 @@ import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Checks the framing and the decompressed size of batches from a client, before Kafka's log parses them.
+ * Checks the framing and the decompressed size of batches from a client, before Kafka's validator parses them.
  *
  * @param decompressedBytesMax maximum size of one batch after decompression
  */
