@@ -115,6 +115,24 @@ class RecoverPartitionIT {
     }
 
     @Test
+    void noNodeIsRemovedWhileTheLastOneCannotBeRepaired() throws IOException {
+        // Given
+        daemons.environment(Map.of("TAKHIN_STORAGE_SCRUB_RATE", "0B"));
+        daemons.startVoters(directory, 1, 2);
+        fill("2");
+        run(1, "snapshot", "create");
+        damage(1, 2);
+        damage(2, 2);
+
+        // When
+        var code = daemons.cli(1).run("remove-server", "2", "--yes", "--timeout", "12s");
+
+        // Then
+        assertEquals(ExitCode.DEADLINE, code);
+        run(1, "wait", "members=2");
+    }
+
+    @Test
     void recoversTheLogOfAStandaloneNode() throws IOException {
         // Given
         daemons.startStandalone(1, directory.resolve("node-1"));

@@ -9,6 +9,7 @@ import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.Manifest;
+import io.takhin.daemon.storage.repair.UnverifiedBatches;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
@@ -214,10 +215,34 @@ final class LogSlot implements OpenLogs.Owner {
             log.trimTo(Math.min(offsets.startOffset(), log.manifest().endOffset()));
             return opened(log);
         } catch (DamagedLogException e) {
+            if (end == End.AT_LEAST) {
+                includeUnflushed();
+            }
             problem = e.getMessage();
             store.table().remove(id);
             store.damage().report(id, e);
             throw e;
+        }
+    }
+
+    /**
+     * Extends the offsets of a broken log by what was acknowledged after its last flush, so that a salvage keeps it.
+     */
+    private void includeUnflushed() {
+        try {
+            long end = examine((files, manifest) ->
+                    UnverifiedBatches.endAfter(files, manifest.orElse(Manifest.EMPTY), offsets.endOffset()));
+            if (end > offsets.endOffset()) {
+                // Clients learn this end offset, so it must not decrease at the next start.
+                store.files(topic, id).syncSegments();
+                offsets = new OffsetRange(offsets.startOffset(), end);
+                store.synced().require(id, offsets);
+            }
+        } catch (IOException e) {
+            LOG.atWarn()
+                    .addKeyValue("partition", id)
+                    .setCause(e)
+                    .log("Could not look for unflushed records in a damaged log");
         }
     }
 

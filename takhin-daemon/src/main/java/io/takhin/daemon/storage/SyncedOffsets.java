@@ -108,6 +108,14 @@ final class SyncedOffsets {
         }
     }
 
+    /** Records the offsets of a damaged log, whose checksum is unknown. Durable on return. */
+    synchronized void require(PartitionId id, OffsetRange offsets) throws IOException {
+        if (file != null) {
+            pending.remove(id);
+            write(file, Map.of(id, new Entry(offsets, 0)));
+        }
+    }
+
     /** Forgets a partition that no longer exists. */
     void remove(PartitionId id) {
         pending.remove(id);

@@ -314,4 +314,23 @@ class LogDamageTest {
         assertEquals(
                 "permission denied for " + segment + ": let the node's user read and write it", refusal.getMessage());
     }
+
+    @Test
+    void salvagesTheUnflushedRecordsOfAKilledNodeThatHasLostItsManifest() throws IOException {
+        // Given
+        store.log(topic).flush();
+        append(store.log(topic), batch("unflushed"));
+        written.add(BATCHES + "=unflushed");
+        store.crash();
+        TestStore.flip(store.directory(topic).resolve("manifest"), 0);
+        store.reopen();
+
+        // When
+        var offsets = new OffsetRange(0, store.log(topic).endOffset());
+        var loss = store.store().salvage(topic, topic.partition(0), offsets, List.of(), false);
+
+        // Then
+        assertEquals(0, loss.lostOffsets());
+        assertEquals(written, everything());
+    }
 }

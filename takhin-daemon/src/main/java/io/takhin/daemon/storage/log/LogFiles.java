@@ -93,6 +93,19 @@ public final class LogFiles {
         }
     }
 
+    /** Syncs the batches in all files, whether a manifest names them or not. */
+    public void syncSegments() throws IOException {
+        for (var name : list()) {
+            if (Files.isRegularFile(name.log(directory()))) {
+                DurableFiles.syncFile(name.log(directory()));
+            }
+        }
+        DurableFiles.syncDirectory(directory());
+        for (var parent : parents()) {
+            DurableFiles.syncDirectory(parent);
+        }
+    }
+
     /** Removes the files of a segment that no manifest names. Does not sync. */
     public void discard(SegmentName name, long delayMs) throws IOException {
         var file = file(name);

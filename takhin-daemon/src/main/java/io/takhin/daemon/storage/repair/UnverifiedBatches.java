@@ -64,6 +64,19 @@ public final class UnverifiedBatches implements BatchSource {
         return ByteBuffer.wrap(found.toByteArray());
     }
 
+    /** The end of the batches that follow an offset without a gap. */
+    public static long endAfter(LogFiles files, Manifest manifest, long offset) throws IOException {
+        long end = offset;
+        try (var batches = new UnverifiedBatches(files, manifest, OwnFiles.list(files, manifest))) {
+            for (var next = batches.after(end);
+                    next.isPresent() && next.get().getLong(0) == end;
+                    next = batches.after(end)) {
+                end = BatchFormat.endOffsetAt(next.get(), 0);
+            }
+        }
+        return end;
+    }
+
     @Override
     public Optional<ByteBuffer> after(long offset) throws IOException {
         while (position < size || !remaining.isEmpty()) {
