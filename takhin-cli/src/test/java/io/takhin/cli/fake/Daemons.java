@@ -80,6 +80,12 @@ public final class Daemons implements AutoCloseable {
         nodes.process(id).destroyForcibly().onExit().join();
     }
 
+    /** Shuts down the standalone node that was started last, and waits until it has ended. */
+    public void terminateStandalone() {
+        standalone.getLast().destroy();
+        standalone.getLast().onExit().orTimeout(2, TimeUnit.MINUTES).join();
+    }
+
     private static void awaitReady(int id, Path data) {
         var cli = root(data);
         if (cli.run("wait", "ready", "--timeout", DEADLINE) != ExitCode.OK) {

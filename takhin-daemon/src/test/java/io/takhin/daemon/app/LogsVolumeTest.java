@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.config.ConfigLoader;
+import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -81,5 +85,31 @@ class LogsVolumeTest {
 
         // Then
         assertEquals("/proc\n", Files.readString(data.resolve(LogsVolume.FILE)));
+    }
+
+    @Test
+    void aNodeNeitherStartsNorIsConvertedWithoutItsVolume() throws IOException {
+        // Given
+        var flags =
+                Map.of("--id", "1", "--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
+        var configuration = ConfigLoader.load(new ConfigSources(null, false, flags, Map.of()))
+                .configuration();
+        var conversion = new DirectoryConversion(configuration, data, _ -> {});
+        Files.writeString(data.resolve(LogsVolume.FILE), "/mnt/logs\n");
+
+        // When
+        var refusals = List.of(
+                assertThrows(
+                        TakhinException.class,
+                        () -> Daemon.start(configuration, "test", new RecentLog(new JsonLineEncoder()))
+                                .close(),
+                        "start"),
+                assertThrows(TakhinException.class, () -> conversion.run("", "127.0.0.1:7001"), "conversion"));
+
+        // Then
+        for (var refusal : refusals) {
+            assertTrue(refusal.error().message().endsWith("file system at /mnt/logs"), refusal::toString);
+        }
+        assertFalse(Files.exists(data.resolve("logs")));
     }
 }

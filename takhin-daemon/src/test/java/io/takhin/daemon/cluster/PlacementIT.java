@@ -6,11 +6,13 @@ import static io.takhin.daemon.port.Records.durable;
 import static io.takhin.daemon.port.Records.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.member.MembersAdd;
 import io.takhin.common.admin.member.MembersRemove;
@@ -29,14 +31,21 @@ import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.core.metadata.ReplicaTarget;
+import io.takhin.daemon.core.metadata.RequestedMove;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
+import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.PartitionReplicas;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -459,6 +468,82 @@ class PlacementIT {
 
             // Then
             awaitValues(List.of("0=a", "1=b"), node, partition);
+        }
+    }
+
+    @Test
+    void aSoleReplicaIsRepairedBeforeTheOthersLeaveAndServesDespiteLaterDamage() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 4, 4)) {
+            // Given
+            var topic = create(cluster, "orders", 1);
+            var id = topic.partition(0);
+            awaitPlaced(cluster, topic, 4);
+            List.of("a", "b", "c").forEach(value -> write(cluster, topic, value));
+            int survivor = replicas(cluster, id).getFirst();
+            var node = cluster.node(survivor);
+            awaitValues(List.of("0=a", "1=b", "2=c"), node, id);
+            damageSecondBatch(cluster, survivor, id);
+
+            // When
+            reassign(node, id, List.of(survivor));
+            RaftFixture.await(
+                    "one replica",
+                    TIMEOUT,
+                    () -> cluster.nodes().values().stream()
+                            .allMatch(each -> each.equals(node)
+                                    || each.localRaftGroups()
+                                            .replicas()
+                                            .online(id)
+                                            .isEmpty()));
+
+            // Then
+            assertEquals(List.of("0=a", "1=b", "2=c"), valuesFrom(node, id, 0));
+
+            // When: it is damaged again, and is to get a second replica
+            damageSecondBatch(cluster, survivor, id);
+            var group = node.localRaftGroups()
+                    .data(node.metadata().groupOf(id).orElseThrow())
+                    .orElseThrow();
+            reassign(node, id, List.of(survivor, survivor % 4 + 1));
+            RaftFixture.await(
+                    "the verification",
+                    TIMEOUT,
+                    () -> group.members().size() > 1
+                            || node.localRaftGroups()
+                                    .replicas()
+                                    .store()
+                                    .replica(id)
+                                    .orElseThrow()
+                                    .damage()
+                                    .isPresent());
+
+            // Then: it stays alone and serves, over several attempts at the move
+            var intact = new ArrayList<>(List.of("2=c"));
+            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
+            do {
+                assertEquals(1, group.members().size());
+                done(node.append(id, durable(batch("d"))));
+                intact.add((intact.size() + 2) + "=d");
+                assertEquals(intact, valuesFrom(node, id, 2));
+                RaftFixture.pause();
+            } while (System.nanoTime() - endNanos < 0);
+            assertEquals(List.of("0=a"), Records.valuesIn(done(node.read(id, Records.readAt(0)))));
+            assertInstanceOf(
+                    Outcome.Rejected.class, node.read(id, Records.readAt(1)).join());
+        }
+    }
+
+    private static void reassign(RaftBackend node, PartitionId id, List<Integer> nodes) throws Exception {
+        done(node.reassign(List.of(RequestedMove.of(id, ReplicaTarget.on(nodes))), ChangeOptions.DEFAULT));
+    }
+
+    /** Takes a snapshot first, so that the batch is not applied again. */
+    private static void damageSecondBatch(RaftCluster cluster, int node, PartitionId id) throws IOException {
+        var _ = cluster.node(node).admin().snapshot(new SnapshotCreate.Request("", false), TIMEOUT);
+        var log = cluster.directory(node).resolve("logs/" + id.topicId() + "/orders-0");
+        try (var segments = Files.newDirectoryStream(log, "%020d*.log".formatted(0));
+                var file = FileChannel.open(segments.iterator().next(), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {85}), 2L * batch("a").remaining() - 1);
         }
     }
 

@@ -2,11 +2,13 @@ package io.takhin.daemon.cluster;
 
 import static io.takhin.daemon.port.Records.done;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.cluster.SnapshotCreate;
+import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
@@ -24,11 +26,13 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -200,6 +204,24 @@ class VerificationIT {
         assertLinesMatch(List.of(follower + ": partition orders-0: .* is damaged.*"), List.of(problems(cluster)));
         RaftFixture.await(
                 "the repair", RaftCluster.AWAIT_TIMEOUT, () -> problems(cluster).isEmpty());
+    }
+
+    @Test
+    void reportsAReplicaThatIsNotReadBeforeTheTimeout() throws Exception {
+        // Given
+        create(Map.of(), 3);
+        var admin = cluster.node(cluster.leader(id)).admin();
+        var group = cluster.node(follower).localRaftGroups().data(0).orElseThrow();
+        var reply = new AtomicReference<ClusterVerify.Reply>();
+
+        // When: the follower can't read its offsets meanwhile
+        group.states().betweenEntries(() -> reply.set(admin.verify(Duration.ofSeconds(2))));
+
+        // Then
+        assertFalse(reply.get().identical());
+        assertEquals(
+                "it did not answer in time",
+                reply.get().groups().getLast().replicas().get(follower - 1).problem());
     }
 
     @Test

@@ -1,10 +1,14 @@
 package io.takhin.daemon.direct;
 
 import static io.takhin.daemon.port.Records.done;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.RecordedFaults;
@@ -43,6 +47,21 @@ class LogVerificationTest {
             assertLinesMatch(
                     List.of("partition orders-1: .* is damaged.*"),
                     List.of(after.groups().getFirst().replicas().getFirst().problem()));
+        }
+    }
+
+    @Test
+    void failsIfItRunsOutOfTime(@TempDir Path data) throws Exception {
+        try (var node = DirectFixture.start(data, new FlushPolicy.Always(), new RecordedFaults())) {
+            // Given
+            var topic = done(node.createTopic(new NewTopic("orders", 1, 1, Map.of()), ChangeOptions.DEFAULT));
+            done(node.append(topic.partition(0), Records.durable(Records.batch("v"))));
+
+            // When
+            var failure = assertThrows(TakhinException.class, () -> node.admin().verify(Duration.ZERO));
+
+            // Then
+            assertEquals(ErrorCode.DEADLINE, failure.error().code());
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.Records;
@@ -20,6 +21,7 @@ import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -35,6 +38,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs of replicas after a kill, opened at the end offset of a snapshot. */
 class StartAtSnapshotTest {
@@ -136,6 +141,37 @@ class StartAtSnapshotTest {
             // Then
             assertEquals(0, log.endOffset());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void discardsFilesAndBytesThatTheManifestDoesNotName(boolean inNewFile) throws IOException {
+        // Given: a valid batch that continues the log
+        var copy = copy("longer");
+        long end = states.lastKey();
+        var named = segmentSizes(copy);
+        var file = inNewFile ? named.lastKey().resolveSibling("%020d.log".formatted(end)) : named.lastKey();
+        try (var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            channel.write(Records.batchAt(TIME_MS, "unnamed").putLong(0, end).putInt(BatchFormat.LEADER_EPOCH, ROUNDS));
+        }
+
+        // When
+        try (var store = open(copy, Map.of(PARTITION, end))) {
+            // Then
+            assertEquals(states.get(end), describe(log(store)));
+            assertEquals(named, segmentSizes(copy));
+            assertEquals(Map.of(), store.damages());
+        }
+    }
+
+    private static NavigableMap<Path, Long> segmentSizes(Path logs) throws IOException {
+        var sizes = new TreeMap<Path, Long>();
+        try (var files = Files.newDirectoryStream(logs.resolve(TOPIC.id() + "/orders-0"), "*.log")) {
+            for (var file : files) {
+                sizes.put(file, Files.size(file));
+            }
+        }
+        return sizes;
     }
 
     @Test
