@@ -121,7 +121,8 @@ public final class StartCache {
     }
 
     private void train(String path) throws IOException {
-        var data = Files.createTempDirectory(directory, "data");
+        // Not below the build directory: the path of a UNIX socket has at most 107 bytes.
+        var data = Files.createTempDirectory("training");
         var recording = List.of("-XX:AOTCacheOutput=" + directory.resolve("start.aot"), "-Xlog:disable");
         CacheTraining.run(program.apply(new ClassPath(path, recording)), program.apply(classPath), data);
         try (var files = Files.walk(data)) {

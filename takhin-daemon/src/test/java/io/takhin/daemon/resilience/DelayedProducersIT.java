@@ -49,6 +49,8 @@ class DelayedProducersIT {
     @TempDir
     private Path directory;
 
+    private long producers;
+
     @Test
     void aNewProducerWaitsForMemoryAndLosesNothing() throws Exception {
         var node = JavaCommand.ofNode(ServeMain.class, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
@@ -102,7 +104,10 @@ class DelayedProducersIT {
     @Test
     void aLeaderWithALargeHeapDelaysNewProducersForAFollowerWithASmallOne() throws Exception {
         try (var cluster = ServeCluster.start(
-                        directory, 2, id -> JavaCommand.ofNode(ServeMain.class, id == 1 ? "-Xmx2g" : "-Xmx128m"));
+                        directory,
+                        2,
+                        id -> JavaCommand.ofNode(
+                                ServeMain.class, id == 1 ? "-Xmx2g" : "-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
                 var admin = cluster.admin(1)) {
             // Given
             admin.call(
@@ -114,6 +119,10 @@ class DelayedProducersIT {
 
             // When
             var refusal = addProducers(admin, "flood", 1000).orElseThrow();
+            // A long garbage collection of the follower costs the leader of two nodes its majority.
+            for (int elections = 0; elections < 5 && refusal.code() != ErrorCode.OVERLOADED; elections++) {
+                refusal = addProducers(admin, "flood", 1000).orElseThrow();
+            }
 
             // Then
             assertEquals(ProducerMemory.DELAYED, refusal.message());
@@ -138,15 +147,15 @@ class DelayedProducersIT {
     }
 
     /** Sends frames with new producers until one is refused. Large numbers make each take the most memory. */
-    private static Optional<AdminError> addProducers(HttpAdminClient admin, String topic, int framesMax)
+    private Optional<AdminError> addProducers(HttpAdminClient admin, String topic, int framesMax)
             throws InterruptedException {
         var replies = new Replies(new LinkedBlockingQueue<>());
         try (var stream = admin.produce(new ProduceOpen(topic, true, null), replies, TIMEOUT)) {
-            long id = 0;
             for (int ticket = 0; ticket < framesMax; ticket++) {
                 var frame = ByteBuffer.allocate(100 * PRODUCERS_PER_FRAME);
                 for (int n = 0; n < PRODUCERS_PER_FRAME; n++) {
-                    frame.put(Records.idempotentAt(System.currentTimeMillis(), ++id << 42, 30_000, 1 << 30, "v"));
+                    frame.put(
+                            Records.idempotentAt(System.currentTimeMillis(), ++producers << 42, 30_000, 1 << 30, "v"));
                 }
                 stream.send(ticket, 0, frame.flip());
                 var error = Objects.requireNonNull(replies.errors.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
