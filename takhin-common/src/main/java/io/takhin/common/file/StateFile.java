@@ -1,0 +1,146 @@
+package io.takhin.common.file;
+
+import io.takhin.common.json.JsonFormatException;
+import io.takhin.common.json.RecordJson;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * A small record that only this node knows, such as its identity or its vote. No peer can repair it, so it is stored
+ * twice, in the file and in {@code FILE.copy} (Alagappan et al., FAST 2018, §3.3). Each copy is JSON:
+ *
+ * <pre>{"crc32c":"of all bytes that follow","sequence":N,"content":{...}}</pre>
+ *
+ * <p>The intact copy with the higher sequence number counts. The copies are overwritten one after the other, so a crash
+ * leaves one intact, and a write needs no free space unless the record grows. Callers must not write concurrently.
+ *
+ * @param <T> the record; unknown members are ignored when it is read
+ */
+public record StateFile<T extends Record>(Path path, Class<T> type) {
+
+    /** The suffix of the second copy. */
+    public static final String COPY_SUFFIX = ".copy";
+
+    private static final int BYTES_MAX = 4 << 20;
+
+    private static final Pattern FORMAT = Pattern.compile(
+            "\\{\"crc32c\":\"(\\p{XDigit}{8})\",(\"sequence\":(\\d{1,18}),\"content\":(.*)}\n)", Pattern.DOTALL);
+
+    /** What one file holds; the sequence number is 0 if it is missing or damaged. */
+    private record Copy(Path file, long sequence, String json) {}
+
+    /** Whether there is a copy, intact or not. */
+    public boolean exists() {
+        return Files.exists(path) || Files.exists(copy());
+    }
+
+    /**
+     * Reads the record without changing anything; empty if neither copy exists.
+     *
+     * @throws DamagedFileException if no copy is intact
+     */
+    public Optional<T> read() throws IOException {
+        if (!exists()) {
+            return Optional.empty();
+        }
+        var newest = copies().getLast();
+        if (newest.sequence == 0) {
+            throw new DamagedFileException(path, "and its copy are damaged");
+        }
+        try {
+            return Optional.of(
+                    RecordJson.read(newest.json.getBytes(StandardCharsets.UTF_8), type, RecordJson.Unknown.IGNORE));
+        } catch (JsonFormatException e) {
+            var damaged = new DamagedFileException(path, "has unexpected content (" + e.getMessage() + ")");
+            damaged.initCause(e);
+            throw damaged;
+        }
+    }
+
+    /** Replaces the record. Durable on return; after a failure it is the old or the new one. */
+    public void write(T content) throws IOException {
+        var copies = copies();
+        var json = new String(RecordJson.toBytes(content), StandardCharsets.UTF_8);
+        for (var copy : copies) {
+            store(copy.file, copies.getLast().sequence + 1, json);
+        }
+    }
+
+    /**
+     * Rewrites a missing, damaged or outdated copy from the other one, and returns its path. The owner of the file
+     * calls this at its start. Durable on return.
+     */
+    public Optional<Path> repair() throws IOException {
+        var copies = copies();
+        var newest = copies.getLast();
+        if (copies.getFirst().sequence == newest.sequence) {
+            return Optional.empty();
+        }
+        // A killed process may not have synced it.
+        DurableFiles.syncFile(newest.file);
+        store(copies.getFirst().file, newest.sequence, newest.json);
+        return Optional.of(copies.getFirst().file);
+    }
+
+    /** Deletes both copies; durable on return. */
+    public void delete() throws IOException {
+        for (var copy : copies()) {
+            DurableFiles.delete(copy.file);
+        }
+    }
+
+    private Path copy() {
+        return path.resolveSibling(path.getFileName() + COPY_SUFFIX);
+    }
+
+    /** Both copies; the one that counts is last. */
+    private List<Copy> copies() throws IOException {
+        return Stream.of(load(path), load(copy()))
+                .sorted(Comparator.comparingLong(Copy::sequence))
+                .toList();
+    }
+
+    private static Copy load(Path file) throws IOException {
+        if (Files.isRegularFile(file) && Files.size(file) <= BYTES_MAX) {
+            var found = FORMAT.matcher(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            if (found.matches() && found.group(1).equals(checksum(found.group(2)))) {
+                return new Copy(file, Long.parseLong(found.group(3)), found.group(4));
+            }
+        }
+        return new Copy(file, 0, "");
+    }
+
+    private static void store(Path file, long sequence, String json) throws IOException {
+        var covered = "\"sequence\":" + sequence + ",\"content\":" + json + "}\n";
+        var bytes = ("{\"crc32c\":\"" + checksum(covered) + "\"," + covered).getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException(file + " would have more than " + BYTES_MAX + " bytes");
+        }
+        if (!Files.exists(file)) {
+            DurableFiles.replace(file, bytes);
+            return;
+        }
+        // Not a channel, which an interrupt would close: Ratis interrupts threads that may be writing a vote.
+        try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.write(bytes);
+            out.setLength(bytes.length);
+            out.getFD().sync();
+        }
+    }
+
+    private static String checksum(String text) {
+        var crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().toHexDigits((int) crc.getValue());
+    }
+}
