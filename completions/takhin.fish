@@ -1097,7 +1097,7 @@ function __takhin_options
         case 'server reset'
             printf '%s\t%s\n' \
                 '--data-dir' 'the data directory of the node' \
-                '--force' 'also if the node was not removed from its cluster' \
+                '--force' 'also if the node was not removed; keeps its files' \
                 '--dry-run' 'check the request without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \

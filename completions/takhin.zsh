@@ -1267,7 +1267,7 @@ _takhin_options() {
     ('server reset')
       reply=(
         '--data-dir:the data directory of the node'
-        '--force:also if the node was not removed from its cluster'
+        '--force:also if the node was not removed; keeps its files'
         '--dry-run:check the request without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

@@ -9,7 +9,6 @@ import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.daemon.admin.AdminPorts;
 import io.takhin.daemon.admin.AdminServer;
 import io.takhin.daemon.admin.ProbeServer;
-import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.metrics.MeteredRecords;
@@ -180,9 +179,9 @@ final class Daemon implements AutoCloseable {
         boolean started = false;
         try {
             UnfinishedRestore.requireNone(directory.path());
+            StateFiles.require(directory.path());
             new LogsVolume(directory.path()).require();
-            // A damaged identity is refused before anything listens.
-            var _ = NodeIdentity.of(directory.path());
+            StateFiles.repair(directory.path());
             var daemon = new Daemon(configuration, version, log, directory);
             started = true;
             return daemon;

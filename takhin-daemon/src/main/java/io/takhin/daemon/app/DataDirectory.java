@@ -2,6 +2,9 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.StateFile;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.file.OwnerOnly;
@@ -18,7 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,8 +128,14 @@ final class DataDirectory implements AutoCloseable {
      * disk.
      */
     static boolean isPermanent(Path entry) {
-        return Stream.of(LOCK, DirectoryFormat.FILE, DirectoryFormat.FILE + ".tmp", "lost+found")
-                .anyMatch(entry::endsWith);
+        var name = fileOf(entry);
+        return Set.of(LOCK, DirectoryFormat.FILE, "lost+found").contains(name) || KeptFiles.isKept(name);
+    }
+
+    /** The name of an entry without the suffixes of a second copy and of a temporary file. */
+    static String fileOf(Path entry) {
+        return String.valueOf(entry.getFileName())
+                .replaceFirst("(" + Pattern.quote(StateFile.COPY_SUFFIX) + ")?(\\.tmp)?$", "");
     }
 
     /** The error for a file that this user may not read or write. */
@@ -170,6 +180,15 @@ final class DataDirectory implements AutoCloseable {
 
     /** The error for content that can't be opened. */
     TakhinException notOpened(IOException cause) {
+        for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
+            if (reason instanceof DamagedFileException) {
+                return TakhinException.of(
+                                ErrorCode.STORAGE,
+                                "data directory " + path + " can't be opened: " + reason.getMessage(),
+                                cause)
+                        .withHint(NodeFiles.nextStep(path));
+            }
+        }
         if (isFull(path, cause)) {
             return full(path, cause);
         }

@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.direct.DirectBackend;
 import io.takhin.daemon.direct.DirectPorts;
@@ -46,6 +47,11 @@ record DirectBootstrap(
         refuseNodeOfCluster(data);
         var meta = data.resolve("meta");
         var commands = FileCommandLog.open(commands(data));
+        // Every node logs its cluster id before it stores a record.
+        if (commands.lastIndex() == 0 && Files.exists(syncedOffsets(data))) {
+            commands.close();
+            throw new DamagedFileException(commands(data), "has lost all commands, which define the topics");
+        }
         var store = ChronicleMetadataStore.open(meta);
         var logs = new DiskLogStore(
                 LogOptions.of(configuration, data.resolve("logs"), memory).standalone(syncedOffsets(data)),

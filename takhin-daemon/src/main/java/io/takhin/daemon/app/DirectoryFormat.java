@@ -2,13 +2,14 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.file.DurableFiles;
-import io.takhin.common.json.RecordJson;
-import io.takhin.daemon.cluster.node.NodeFiles;
+import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.StateFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The version of all formats in a data directory, including its Raft log in {@code raft.dir}. It is stored in
@@ -17,13 +18,16 @@ import java.util.List;
 public final class DirectoryFormat {
 
     /** The only format that this build reads. Raise it with every change that has no migration and no feature level. */
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     static final String FILE = "format.json";
 
     /** The files and directories that show that a node has used a directory. */
-    private static final List<String> DATA =
-            List.of("node.json", "meta", "logs", "raft", "restore.json", "removed.json", "tls/node.pem");
+    private static final List<String> DATA = List.of(
+            "node.json", "meta", "logs", "raft", "restore.json", "removed.json", "tls/node.pem", "tls/node.json");
+
+    /** The file as formats 1 and 2 had it, and as an operator writes it after both copies were lost. */
+    private static final Pattern PLAIN = Pattern.compile("\\{\"version\":(\\d{1,9})}\\s*");
 
     private record Content(int version) {}
 
@@ -56,16 +60,28 @@ public final class DirectoryFormat {
 
     /** Stores this build's version in a directory that has passed {@link #require}. Durable on return. */
     public static void mark(Path directory) throws IOException {
-        if (version(directory) != VERSION) {
-            DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(new Content(VERSION)));
+        if (verified(directory) != VERSION) {
+            file(directory).write(new Content(VERSION));
         }
     }
 
     private static int version(Path directory) throws IOException {
+        int version = verified(directory);
         var file = directory.resolve(FILE);
-        return Files.exists(file) && Files.size(file) > 0
-                ? NodeFiles.read(file, Content.class).version()
-                : 0;
+        if (version != 0 || !Files.isRegularFile(file)) {
+            return version;
+        }
+        var plain = PLAIN.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        return plain.matches() ? Integer.parseInt(plain.group(1)) : 0;
+    }
+
+    /** The version in an intact copy, 0 without one. */
+    private static int verified(Path directory) throws IOException {
+        try {
+            return file(directory).read().map(Content::version).orElse(0);
+        } catch (DamagedFileException e) {
+            return 0;
+        }
     }
 
     private static boolean hasData(Path directory) throws IOException {
@@ -83,5 +99,9 @@ public final class DirectoryFormat {
         try (var entries = Files.list(directory)) {
             return entries.allMatch(DataDirectory::isPermanent);
         }
+    }
+
+    private static StateFile<Content> file(Path directory) {
+        return new StateFile<>(directory.resolve(FILE), Content.class);
     }
 }

@@ -2,8 +2,11 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.node.NodeFiles;
+import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.recover.OfflineNode;
 import io.takhin.daemon.cluster.recover.OfflineRaftGroup;
 import java.io.IOException;
@@ -13,10 +16,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the data of a removed node, but no other files. */
+/** Deletes the data of a removed node, or moves that of any other node aside. Touches no other files. */
 public final class DirectoryReset {
 
     /** The names of a node's files in its directory. */
@@ -39,24 +43,34 @@ public final class DirectoryReset {
             Set.of(LogsVolume.FILE, "tls", "access-enforced", "oidc-keys.json", "admin.sock");
 
     private static final String RECOVERY_PREFIX = "before-recovery-";
-    private static final String TEMPORARY_SUFFIX = ".tmp";
+
+    /** The files that go last, in this order, so that an interrupted reset can be repeated. */
+    private static final List<String> LAST = List.of(NodeIdentity.FILE, NodeFiles.PEERS, RemovedMark.FILE);
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryReset.class);
+
+    /**
+     * The result of a reset.
+     *
+     * @param changed whether the directory had files of a node
+     * @param kept where they are now; null if they were deleted
+     * @param nextSteps what makes the node a member again after a forced reset, in order
+     */
+    public record Result(boolean changed, @Nullable Path kept, List<String> nextSteps) {}
 
     private DirectoryReset() {}
 
     /**
-     * Deletes the node's files. The marker of its removal is deleted last, so that an interrupted reset can be
-     * repeated.
+     * Empties the directory. An interrupted reset can be repeated.
      *
-     * @param force whether to reset the directory of a node that was not removed
+     * @param force whether to reset the directory of a node that was not removed. Its files are kept, because logs of
+     *     the same length may have different entries
      * @param dryRun whether to check the request without changing anything
-     * @return whether there was anything to delete
      * @throws TakhinException with NOT_FOUND without a directory, CONFLICT while a process uses it, REFUSED if its node
      *     was not removed, if it has records that no running node of its cluster has, or if the directory has other
      *     files but no node
      */
-    public static boolean reset(Path path, boolean force, boolean dryRun) throws IOException {
+    public static Result reset(Path path, boolean force, boolean dryRun) throws IOException {
         if (!Files.isDirectory(path)) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, "no such directory: " + path);
         }
@@ -64,14 +78,17 @@ public final class DirectoryReset {
         try (var directory = DataDirectory.take(path)) {
             var content = content(directory.path());
             if (content.isEmpty()) {
-                return false;
+                return new Result(false, null, List.of());
             }
-            if (!force && !RemovedMark.isIn(path) && hasData(content)) {
+            if (force && hasData(content)) {
+                return keep(path, content, dryRun);
+            }
+            if (!RemovedMark.isIn(path) && hasData(content)) {
                 throw TakhinException.of(ErrorCode.REFUSED, "the node of " + path + " was not removed from its cluster")
                         .withHint("run takhin remove-server ID first, which checks that the other nodes have"
-                                + " everything; --force checks the running nodes of the cluster instead");
+                                + " everything; --force moves the files aside instead");
             }
-            if (hasRecords(path) && (!RemovedMark.isIn(path) || RemovedMark.mayBeLastCopy(path))) {
+            if (hasRecords(path) && RemovedMark.mayBeLastCopy(path)) {
                 requireOtherCopy(directory.path());
             }
             if (!dryRun) {
@@ -81,7 +98,56 @@ public final class DirectoryReset {
                 }
                 DurableFiles.syncDirectory(path);
             }
-            return true;
+            return new Result(true, null, List.of());
+        }
+    }
+
+    private static Result keep(Path path, List<Path> content, boolean dryRun) throws IOException {
+        if (hasRecords(path)) {
+            requireOtherNode(path);
+        }
+        var kept = KeptFiles.next(path);
+        var id = nodeId(path);
+        if (!dryRun) {
+            for (var entry : content) {
+                kept.add(entry);
+            }
+        }
+        return new Result(
+                true,
+                kept.directory(),
+                List.of(
+                        "against another node, run: takhin remove-server " + id,
+                        "start this node, without raft.initialVoters if that lists no other node; in a cluster with a"
+                                + " key, with --cluster-key-file or --join-file",
+                        "unless it joins by itself, run the command that its health shows: takhin add-voter " + id
+                                + " HOST:PORT",
+                        "when the cluster is healthy and lacks no records, delete " + kept.directory()
+                                + " and what it links to"));
+    }
+
+    private static String nodeId(Path directory) throws IOException {
+        try {
+            return NodeIdentity.of(directory)
+                    .map(identity -> String.valueOf(identity.nodeId()))
+                    .orElse("ID");
+        } catch (DamagedFileException e) {
+            return "ID";
+        }
+    }
+
+    private static void requireOtherNode(Path directory) {
+        boolean alone;
+        try {
+            alone = DirectoryRecovery.runningBesides(OfflineNode.ofAny(directory), directory)
+                    .nodes()
+                    .isEmpty();
+        } catch (IOException | RuntimeException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("The members of the cluster can't be read");
+            alone = NodeFiles.isOnlyNode(directory);
+        }
+        if (alone) {
+            throw lastCopy(directory, "no other node of its cluster answers");
         }
     }
 
@@ -120,7 +186,11 @@ public final class DirectoryReset {
             LOG.atWarn().addKeyValue("directory", directory).setCause(e).log("The Raft logs can't be read");
             missing = "its Raft logs can't be compared with those of other nodes";
         }
-        throw TakhinException.of(
+        throw lastCopy(directory, missing);
+    }
+
+    private static TakhinException lastCopy(Path directory, String missing) {
+        return TakhinException.of(
                         ErrorCode.REFUSED, directory + " may have the last copy of acknowledged records: " + missing)
                 .withHint("start the other nodes first; to give up the records, delete the directory yourself");
     }
@@ -143,13 +213,11 @@ public final class DirectoryReset {
     }
 
     private static boolean isOwn(String name) {
-        var whole =
-                name.endsWith(TEMPORARY_SUFFIX) ? name.substring(0, name.length() - TEMPORARY_SUFFIX.length()) : name;
-        return OWN.contains(whole) || whole.equals(RemovedMark.FILE) || whole.startsWith(RECOVERY_PREFIX);
+        return OWN.contains(name) || name.equals(RemovedMark.FILE) || name.startsWith(RECOVERY_PREFIX);
     }
 
     private static String name(Path entry) {
-        return String.valueOf(entry.getFileName());
+        return DataDirectory.fileOf(entry);
     }
 
     private static List<Path> content(Path directory) throws IOException {
@@ -157,7 +225,9 @@ public final class DirectoryReset {
         try (var entries = Files.newDirectoryStream(directory, entry -> isOwn(name(entry)))) {
             entries.forEach(content::add);
         }
-        content.sort(Comparator.comparing(entry -> entry.endsWith(RemovedMark.FILE)));
+        // Without its Raft logs, a node does not start on what an interrupted reset has left.
+        content.sort(Comparator.comparing((Path entry) -> !entry.endsWith("raft"))
+                .thenComparingInt(entry -> LAST.indexOf(name(entry))));
         return content;
     }
 }

@@ -2,10 +2,10 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.file.DurableFiles;
+import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.StateFile;
 import io.takhin.daemon.file.NodeVolumes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -17,6 +17,8 @@ import java.nio.file.Path;
 record LogsVolume(Path data, MountPoints mounts) {
 
     static final String FILE = "logs-volume";
+
+    record Content(String mountPoint) {}
 
     @FunctionalInterface
     interface MountPoints {
@@ -35,26 +37,40 @@ record LogsVolume(Path data, MountPoints mounts) {
      */
     void require() throws IOException {
         var logs = NodeVolumes.logs(data);
-        var file = data.resolve(FILE);
+        var file = file();
         if (Files.isSymbolicLink(logs) && !Files.isDirectory(logs)) {
             throw missing(
                     logs + " links to " + Files.readSymbolicLink(logs) + ", which does not exist",
-                    "the link and " + file);
+                    "the link, " + copies());
         }
-        var recorded =
-                Files.isRegularFile(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip() : "";
+        var recorded = recorded();
         var mount = mounts.of(Files.isDirectory(logs) ? logs : data);
         boolean separate = !mount.equals(mounts.of(data));
         // Without the volume, its path is on the file system above it.
         boolean above = recorded.startsWith(mount.getParent() == null ? "/" : mount + "/")
                 && !recorded.equals(mount.toString());
         if (!recorded.isEmpty() && (!separate || above)) {
-            throw missing(logs + " is no longer on the file system at " + recorded, file.toString());
+            throw missing(logs + " is no longer on the file system at " + recorded, copies());
         }
         if (separate && !recorded.equals(mount.toString())) {
-            DurableFiles.replace(file, (mount + "\n").getBytes(StandardCharsets.UTF_8));
-        } else if (!separate && Files.isRegularFile(file)) {
-            DurableFiles.delete(file);
+            file.write(new Content(mount.toString()));
+        }
+    }
+
+    StateFile<Content> file() {
+        return new StateFile<>(data.resolve(FILE), Content.class);
+    }
+
+    private String copies() {
+        return file().path() + " and " + file().path() + StateFile.COPY_SUFFIX;
+    }
+
+    private String recorded() throws IOException {
+        try {
+            return file().read().map(Content::mountPoint).orElse("");
+        } catch (DamagedFileException e) {
+            throw TakhinException.of(ErrorCode.REFUSED, String.valueOf(e.getMessage()), e)
+                    .withHint("check that the volume of the partition logs is mounted, then delete " + copies());
         }
     }
 

@@ -2,7 +2,8 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.SecurityConfig;
-import io.takhin.common.file.DurableFiles;
+import io.takhin.common.file.Marker;
+import io.takhin.common.file.StateFile;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.admin.access.AdminSecurity;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -22,7 +23,6 @@ import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.security.ScramPasswords;
 import io.takhin.daemon.security.oidc.OidcProvider;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -38,7 +38,8 @@ final class NodeSecurity implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
-    private static final String ENFORCED = "access-enforced";
+    static final String PROVIDER_KEYS = "oidc-keys.json";
+    static final String ENFORCED = "access-enforced";
 
     private final AuditLog audit = new AuditLog();
     private final AclAccess access = new AclAccess(audit);
@@ -49,7 +50,7 @@ final class NodeSecurity implements AutoCloseable {
     private final @Nullable OidcProvider provider;
     private final NodeCertificates certificates;
     private final Path data;
-    private final Path enforced;
+    private final StateFile<Marker> enforced;
     private volatile SecurityState state = SecurityState.NONE;
 
     /** Whether this node joins a cluster that may enforce permissions. */
@@ -70,14 +71,14 @@ final class NodeSecurity implements AutoCloseable {
         var oidc = OidcSettings.of(configuration.oidc());
         this.provider = oidc.isEmpty()
                 ? null
-                : new OidcProvider(oidc.get(), data.resolve("oidc-keys.json"), InstantSource.system());
+                : new OidcProvider(oidc.get(), data.resolve(PROVIDER_KEYS), InstantSource.system());
         this.certificates = certificates;
         this.data = data;
-        this.enforced = data.resolve(ENFORCED);
+        this.enforced = Marker.at(data.resolve(ENFORCED));
         this.joins = isNew(data) && (certificates.required() || isSecured(configuration.security()));
         // Used until this node has applied the cluster's metadata.
         access.outdated(true);
-        if (joins || Files.exists(enforced)) {
+        if (joins || enforced.exists()) {
             access.awaitState();
         }
     }
@@ -200,7 +201,7 @@ final class NodeSecurity implements AutoCloseable {
     /** Applies an image, which may be older than the cluster's until {@link #current} was called. */
     synchronized void apply(MetadataImage image, Runnable changed) {
         var next = image.security();
-        if (!current && next.authorization() != Authorization.ENFORCE && (joins || Files.exists(enforced))) {
+        if (!current && next.authorization() != Authorization.ENFORCE && (joins || enforced.exists())) {
             // An outdated image may be from before permissions were enforced.
             return;
         }
@@ -222,11 +223,11 @@ final class NodeSecurity implements AutoCloseable {
      * is open at the next start.
      */
     static void remember(Path data, boolean isEnforced) throws IOException {
-        var file = data.resolve(ENFORCED);
+        var file = Marker.at(data.resolve(ENFORCED));
         if (!isEnforced) {
-            DurableFiles.delete(file);
-        } else if (!Files.exists(file)) {
-            DurableFiles.replace(file, new byte[0]);
+            file.delete();
+        } else if (!file.exists()) {
+            file.write(new Marker());
         }
     }
 
@@ -234,7 +235,10 @@ final class NodeSecurity implements AutoCloseable {
         try {
             remember(data, isEnforced);
         } catch (IOException e) {
-            LOG.atError().addKeyValue("file", enforced).setCause(e).log("can't store whether permissions are enforced");
+            LOG.atError()
+                    .addKeyValue("file", enforced.path())
+                    .setCause(e)
+                    .log("can't store whether permissions are enforced");
         }
     }
 

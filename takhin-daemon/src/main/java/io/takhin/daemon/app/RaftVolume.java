@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.file.NodeVolumes;
 import java.io.IOException;
@@ -102,8 +103,7 @@ final class RaftVolume {
         return refused(
                 "the Raft log of this node is missing in " + directory
                         + ": entries that this node acknowledged may be lost, so it must not vote",
-                "mount its file system; if the log is lost, run takhin remove-server ID, which checks that the other"
-                        + " nodes have everything, delete " + data + ", and add the node again");
+                "mount its file system; if the log is lost: " + NodeFiles.nextStep(data));
     }
 
     private static TakhinException refused(String problem, String hint) {

@@ -3,10 +3,11 @@ package io.takhin.daemon.app;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.file.StateFile;
+import io.takhin.daemon.cluster.node.NodeIdentity;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, bo
 
     /** Whether a directory has an incomplete restore. */
     static boolean isIn(Path directory) {
-        return Files.exists(directory.resolve(FILE)) && !Files.exists(directory.resolve("node.json"));
+        return file(directory).exists() && !NodeIdentity.isIn(directory);
     }
 
     /**
@@ -40,8 +41,7 @@ record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, bo
     static void begin(Path directory, BackupInput input) throws IOException {
         var key = input.point().key();
         if (isIn(directory)) {
-            var found = RecordJson.read(
-                    Files.readAllBytes(directory.resolve(FILE)), UnfinishedRestore.class, RecordJson.Unknown.IGNORE);
+            var found = read(directory);
             if (!key.key().equals(found.manifest)) {
                 throw TakhinException.of(
                                 ErrorCode.REFUSED, directory + " has an unfinished restore of another restore point")
@@ -55,7 +55,7 @@ record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, bo
             }
         }
         var mark = new UnfinishedRestore(VERSION, key.key(), key.timeMs(), input.skipsDamage());
-        DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(mark));
+        file(directory).write(mark);
     }
 
     /**
@@ -72,6 +72,20 @@ record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, bo
 
     /** Removes the mark from a complete directory. */
     static void end(Path directory) throws IOException {
-        DurableFiles.delete(directory.resolve(FILE));
+        file(directory).delete();
+    }
+
+    private static UnfinishedRestore read(Path directory) throws IOException {
+        try {
+            return file(directory).read().orElseThrow();
+        } catch (DamagedFileException e) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED, "the unfinished restore can't be continued: " + e.getMessage(), e)
+                    .withHint("run takhin backup restore with an empty directory");
+        }
+    }
+
+    static StateFile<UnfinishedRestore> file(Path directory) {
+        return new StateFile<>(directory.resolve(FILE), UnfinishedRestore.class);
     }
 }

@@ -183,7 +183,7 @@ public final class RaftBackend implements Backend {
         try {
             node.start();
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + NodeFiles.NEXT_STEP, e);
+            throw new IOException(e.getMessage() + "; " + NodeFiles.nextStep(registry.directory()), e);
         }
         directories.markFormed();
         registry.relayTo(groups.metadata()::members);

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * an immutable image on the heap.
  *
  * <p>Chronicle Map has no fsync, no transactions and no write order, and a kill may lose an entry that was being
- * overwritten. So the file is used only if a {@link CleanMark} confirms a clean shutdown and the checksum of its
- * entries matches. Otherwise the store starts empty and is rebuilt from the commands. Only one thread may change the
+ * overwritten. So the file is used only if a {@link CleanMark} confirms a clean shutdown and the checksum of the whole
+ * file matches. Otherwise the store starts empty and is rebuilt from the commands. Only one thread may change the
  * store; reading the image is thread-safe.
  */
 public final class ChronicleMetadataStore implements MetadataStore {
@@ -91,15 +91,14 @@ public final class ChronicleMetadataStore implements MetadataStore {
         if (!Files.isRegularFile(path)) {
             return Optional.empty();
         }
-        var map = MapFile.open(path, mark.capacity());
-        if (map.entries() == mark.entries() && map.digest() == mark.digest()) {
+        if (MapFile.checksum(path) == mark.mapChecksum()) {
+            var map = MapFile.open(path, mark.capacity());
             return Optional.of(new ChronicleMetadataStore(
                     directory, map, mark.index(), image(mark, map.topics()), mark.snapshot()));
         }
         LOG.atWarn()
                 .addKeyValue("path", path)
                 .log("The metadata map does not match its checksum; rebuilding it from the commands");
-        map.discard();
         return Optional.empty();
     }
 
@@ -164,6 +163,7 @@ public final class ChronicleMetadataStore implements MetadataStore {
     @Override
     public void close() {
         try {
+            map.close();
             var mark = new CleanMark(
                     appliedIndex,
                     image.clusterId(),
@@ -172,12 +172,10 @@ public final class ChronicleMetadataStore implements MetadataStore {
                     image.control(),
                     image.security(),
                     String.valueOf(map.path().getFileName()),
-                    map.entries(),
                     map.capacity(),
-                    map.digest(),
+                    MapFile.checksum(map.path()),
                     image.featureLevel(),
                     snapshot);
-            map.close();
             if (consistent) {
                 mark.write(directory);
             }
@@ -225,7 +223,9 @@ public final class ChronicleMetadataStore implements MetadataStore {
     private void rewrite(MetadataImage from) {
         var old = map;
         try {
-            var next = MapFile.open(next(old.path()), MapFile.capacityFor(from.topics()));
+            var path = next(old.path());
+            Files.deleteIfExists(path);
+            var next = MapFile.open(path, MapFile.capacityFor(from.topics()));
             from.topics().forEach(next::put);
             map = next;
             old.discard();

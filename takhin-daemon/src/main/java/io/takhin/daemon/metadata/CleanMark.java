@@ -27,9 +27,8 @@ import java.util.Optional;
  * @param control cluster-wide settings
  * @param security users, ACLs and tokens
  * @param file the map's file name
- * @param entries number of topics in the map
  * @param capacity number of entries for which the file was created
- * @param digest combined checksum of all entries, independent of their order
+ * @param mapChecksum CRC-32C of the map's file
  * @param snapshot the checksum of the snapshot that the map is equal to, 0 for none
  */
 record CleanMark(
@@ -40,9 +39,9 @@ record CleanMark(
         ClusterControl control,
         SecurityState security,
         String file,
-        long entries,
+
         long capacity,
-        long digest,
+        long mapChecksum,
         int featureLevel,
         long snapshot) {
 

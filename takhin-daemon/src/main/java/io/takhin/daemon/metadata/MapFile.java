@@ -1,13 +1,16 @@
 package io.takhin.daemon.metadata;
 
-import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 
@@ -90,10 +93,6 @@ final class MapFile {
         return capacity;
     }
 
-    long entries() {
-        return map.longSize();
-    }
-
     /** Whether another topic certainly fits. A put throws only at ten times the capacity. */
     boolean hasRoom() {
         return map.longSize() < capacity && bytes + VALUE_BYTES_MAX <= capacity * VALUE_BYTES_AVERAGE;
@@ -125,13 +124,12 @@ final class MapFile {
         return topics;
     }
 
-    /** A checksum of all entries that doesn't depend on their order. */
-    long digest() {
-        long digest = 0;
-        for (var entry : map.entrySet()) {
-            digest += (checksum(entry.getKey()) << 32 | checksum(entry.getValue())) * 0x9E3779B97F4A7C15L;
+    /** The CRC-32C of a closed map's file. Chronicle Map trusts its locks and pointers, so check it before opening. */
+    static long checksum(Path path) throws IOException {
+        try (var in = new CheckedInputStream(Files.newInputStream(path), new CRC32C())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return in.getChecksum().getValue();
         }
-        return digest;
     }
 
     /** Closes the map and syncs its file. */
@@ -144,9 +142,5 @@ final class MapFile {
     void discard() throws IOException {
         map.close();
         DurableFiles.delete(path);
-    }
-
-    private static long checksum(byte[] part) {
-        return Integer.toUnsignedLong(Checksums.crc32c(part));
     }
 }

@@ -1,14 +1,14 @@
 package io.takhin.daemon.security;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.common.file.Marker;
+import io.takhin.common.file.StateFile;
 import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.core.security.CertificateAuthority;
 import io.takhin.daemon.tls.NodeName;
 import io.takhin.daemon.tls.Pem;
 import io.takhin.daemon.tls.TlsIdentity;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -30,16 +30,23 @@ import org.slf4j.LoggerFactory;
  * The certificate of this node. It is renewed after two thirds of its validity; open connections keep the old one.
  *
  * <pre>
- * tls/node.pem   private key, certificate and CA: one file, so that they always match
+ * tls/node.json  private key, certificate and CA in PEM: one file, so that they always match
  * tls/required   present if the node uses TLS only
  * </pre>
  */
 public final class NodeCertificates implements NodeTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
-    private static final String IDENTITY = "node.pem";
-    private static final String REQUIRED = "required";
+
+    /** The name of the file with the key and the certificates. */
+    public static final String IDENTITY = "node.json";
+
+    /** The name of the marker of a node that uses TLS only. */
+    public static final String REQUIRED = "required";
+
     private static final Duration CHECK_MAX = Duration.ofSeconds(5);
+
+    private record Stored(String pem) {}
 
     private record Current(TlsIdentity identity, NodeName name, SSLContext context) {}
 
@@ -67,15 +74,13 @@ public final class NodeCertificates implements NodeTls {
     public static NodeCertificates open(Path data, Set<String> hosts, Duration validity, InstantSource clock)
             throws IOException {
         var certificates = new NodeCertificates(data.resolve("tls"), hosts, validity, clock);
-        var file = certificates.directory.resolve(IDENTITY);
-        if (Files.exists(file)) {
-            try {
-                certificates.current = current(parse(Files.readString(file)));
-            } catch (IllegalArgumentException e) {
-                throw new IOException(file + " is damaged: " + e.getMessage(), e);
-            }
-        }
-        certificates.required = Files.exists(certificates.directory.resolve(REQUIRED));
+        certificates.current = certificates
+                .file()
+                .read()
+                .map(stored -> current(parse(stored.pem())))
+                .orElse(null);
+        certificates.required =
+                Marker.at(certificates.directory.resolve(REQUIRED)).exists();
         return certificates;
     }
 
@@ -112,6 +117,10 @@ public final class NodeCertificates implements NodeTls {
                 LOG.atInfo().log("read the node's new certificate");
             }
         }
+    }
+
+    private StateFile<Stored> file() {
+        return new StateFile<>(directory.resolve(IDENTITY), Stored.class);
     }
 
     private static TlsIdentity parse(String text) {
@@ -170,7 +179,7 @@ public final class NodeCertificates implements NodeTls {
         var text = Pem.block("PRIVATE KEY", key.getEncoded()) + chain;
         var next = current(parse(text));
         DurableFiles.createDirectories(directory);
-        DurableFiles.replace(directory.resolve(IDENTITY), text.getBytes(StandardCharsets.US_ASCII));
+        file().write(new Stored(text));
         current = next;
     }
 
@@ -193,7 +202,7 @@ public final class NodeCertificates implements NodeTls {
     public synchronized void require() throws IOException {
         if (!required) {
             DurableFiles.createDirectories(directory);
-            DurableFiles.replace(directory.resolve(REQUIRED), new byte[0]);
+            Marker.at(directory.resolve(REQUIRED)).write(new Marker());
             required = true;
         }
     }

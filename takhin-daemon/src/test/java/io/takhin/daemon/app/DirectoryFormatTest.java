@@ -25,7 +25,7 @@ class DirectoryFormatTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
     private static final String NO_VERSION = "has data but no version in format.json: if an earlier build of takhin"
-        + " wrote it, use that build or another directory; only if this build did, write {\"version\":2} to that file";
+        + " wrote it, use that build or another directory; only if this build did, write {\"version\":3} to that file";
 
     @TempDir
     private Path directory;
@@ -69,7 +69,7 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(
-                "was written by a newer build of takhin (format 99, expected 2): use that build, or another directory");
+                "was written by a newer build of takhin (format 99, expected 3): use that build, or another directory");
     }
 
     @Test
@@ -89,12 +89,12 @@ class DirectoryFormatTest {
     @Test
     void refusesDataInAnEarlierFormat() throws IOException {
         // Given
-        write("data/format.json", "{\"version\":1}");
+        write("data/format.json", "{\"version\":2}");
         write("data/node.json", "old");
 
         // Then
         assertRefusedAndUntouched(
-                "was written by an earlier build of takhin (format 1, expected 2): use that build, or another"
+                "was written by an earlier build of takhin (format 2, expected 3): use that build, or another"
                         + " directory");
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.membership.RemovedMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,20 +39,20 @@ class DirectoryResetTest {
     @Test
     void deletesTheCertificateOfANodeThatNeverJoined() throws IOException {
         // Given
-        create("tls/node.pem", "tls/required", "access-enforced", "admin.sock");
+        create("tls/node.json", "tls/required", "access-enforced", "access-enforced.copy", "admin.sock");
 
         // When
-        boolean changed = DirectoryReset.reset(directory, false, false);
+        boolean changed = DirectoryReset.reset(directory, false, false).changed();
 
         // Then
         assertTrue(changed);
-        assertEquals(List.of("format.json", "lock"), content());
+        assertEquals(List.of("format.json", "format.json.copy", "lock"), content());
     }
 
     @Test
     void refusesANodeThatWasNotRemoved() throws IOException {
         // Given
-        create("tls/node.pem", "node.json");
+        create("tls/node.json", "node.json");
 
         // When
         var refused = assertThrows(TakhinException.class, () -> DirectoryReset.reset(directory, false, false));
@@ -66,8 +67,7 @@ class DirectoryResetTest {
         // Given
         create("logs/id/orders-0/0.log");
         Files.writeString(directory.resolve("logs/id/orders-0/0.log"), "a record");
-        Files.writeString(
-                directory.resolve("removed.json"), "{\"nodeId\":3,\"clusterId\":\"c\",\"index\":9,\"copied\":false}");
+        new RemovedMark(3, "c", 9, false, false).write(directory);
 
         // When
         var refused = assertThrows(TakhinException.class, () -> DirectoryReset.reset(directory, true, false));
@@ -80,13 +80,13 @@ class DirectoryResetTest {
     @Test
     void deletesTheCertificateOfARemovedNode() throws IOException {
         // Given
-        create("tls/node.pem", "node.json", "raft/meta/log", "removed.json");
+        create("tls/node.json", "node.json", "raft/meta/log", "removed.json");
 
         // When
-        boolean changed = DirectoryReset.reset(directory, false, false);
+        boolean changed = DirectoryReset.reset(directory, false, false).changed();
 
         // Then
         assertTrue(changed);
-        assertEquals(List.of("format.json", "lock"), content());
+        assertEquals(List.of("format.json", "format.json.copy", "lock"), content());
     }
 }

@@ -21,7 +21,7 @@ import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.StoredPartition;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.file.StateFile;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
@@ -176,7 +176,7 @@ class DirectoryRestoreTest {
         assertEquals(ErrorCode.BAD_DATA, refused.error().code());
         try (var left = Files.list(directory)) {
             assertEquals(
-                    List.of("format.json", "lock"),
+                    List.of("format.json", "format.json.copy", "lock"),
                     left.map(file -> String.valueOf(file.getFileName()))
                             .sorted()
                             .toList());
@@ -222,10 +222,8 @@ class DirectoryRestoreTest {
     void continuesAfterItsProcessCrashed() throws IOException {
         // Given
         restore(whole(7, 2, Records.batch("a", "b")).get());
-        Files.delete(directory.resolve("node.json"));
-        Files.write(
-                directory.resolve("restore.json"),
-                RecordJson.toBytes(new UnfinishedRestore(2, key(7).key(), 7, false)));
+        new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
+        UnfinishedRestore.file(directory).write(new UnfinishedRestore(2, key(7).key(), 7, false));
         var later = Records.batch("c");
         later.putLong(later.position(), 10);
         var whole = whole(7, 11, Records.batch("a", "b"), later);
@@ -267,10 +265,8 @@ class DirectoryRestoreTest {
                     Arrays.copyOf(
                             Files.readAllBytes(segment), batches.getFirst().remaining()));
         }
-        Files.delete(directory.resolve("node.json"));
-        Files.write(
-                directory.resolve("restore.json"),
-                RecordJson.toBytes(new UnfinishedRestore(2, key(7).key(), 7, false)));
+        new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
+        UnfinishedRestore.file(directory).write(new UnfinishedRestore(2, key(7).key(), 7, false));
         var input = whole(7, 11, batches.toArray(ByteBuffer[]::new)).get();
         var rehearsal = new RestoreRehearsal(input.point());
 

@@ -44,7 +44,7 @@ class LogsVolumeTest {
         assertTrue(refusal.error().message().endsWith("is no longer on the file system at /mnt/logs"));
         assertThrows(TakhinException.class, () -> start(beneath));
         start("/mnt/logs");
-        Files.delete(data.resolve(LogsVolume.FILE));
+        new LogsVolume(data).file().delete();
         start(beneath);
     }
 
@@ -84,7 +84,7 @@ class LogsVolumeTest {
         new LogsVolume(data).require();
 
         // Then
-        assertEquals("/proc\n", Files.readString(data.resolve(LogsVolume.FILE)));
+        assertEquals("/proc", new LogsVolume(data).file().read().orElseThrow().mountPoint());
     }
 
     @Test
@@ -95,7 +95,7 @@ class LogsVolumeTest {
         var configuration = ConfigLoader.load(new ConfigSources(null, false, flags, Map.of()))
                 .configuration();
         var conversion = new DirectoryConversion(configuration, data, _ -> {});
-        Files.writeString(data.resolve(LogsVolume.FILE), "/mnt/logs\n");
+        new LogsVolume(data).file().write(new LogsVolume.Content("/mnt/logs"));
 
         // When
         var refusals = List.of(

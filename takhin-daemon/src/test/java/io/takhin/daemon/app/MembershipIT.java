@@ -102,7 +102,7 @@ class MembershipIT {
             assertEquals(5, fenced);
             assertTrue(cluster.log(1).contains("node 1 was removed from cluster"), cluster.log(1));
             assertThrows(TakhinException.class, () -> DirectoryReset.reset(cluster.data(5), true, true));
-            assertTrue(DirectoryReset.reset(cluster.data(1), false, false));
+            assertTrue(DirectoryReset.reset(cluster.data(1), false, false).changed());
         }
     }
 

@@ -12,6 +12,7 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,6 +79,7 @@ class RecoveryIT {
                     TakhinException.class, () -> DirectoryRecovery.inspect(List.of(cluster.data(1), cluster.data(2))));
             cluster.start(2);
             cluster.await("node 2 alone", () -> cluster.health(2).ready());
+            cluster.await("no advice to reset node 2", () -> NodeFiles.isOnlyNode(cluster.data(2)));
             cluster.start(1);
             awaitNoLeader(cluster);
             var members = cluster.call(2, AdminMethods.MEMBERS_LIST, new MembersList.Request());

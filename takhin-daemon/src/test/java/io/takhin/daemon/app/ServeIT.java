@@ -318,6 +318,23 @@ class ServeIT {
     }
 
     @Test
+    void refusesToStartWithoutItsCommandLog() throws IOException, InterruptedException {
+        // Given
+        var data = directory.resolve("data");
+        Files.createDirectories(data.resolve("meta"));
+        DirectoryFormat.mark(data);
+        Files.createFile(DirectBootstrap.syncedOffsets(data));
+
+        // When
+        var refused = ServeProcess.runToEnd(
+                "--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
+
+        // Then
+        assertEquals(1, refused.code());
+        assertTrue(refused.log().contains("has lost all commands"), refused.log());
+    }
+
+    @Test
     void namesADamagedIdentityAsTheProblem() throws IOException, InterruptedException {
         // Given
         var data = Files.createDirectory(directory.resolve("data"));
@@ -329,7 +346,7 @@ class ServeIT {
 
         // Then
         assertEquals(1, refused.code());
-        assertTrue(refused.log().contains("can't be opened: " + identity + " is damaged"), refused.log());
+        assertTrue(refused.log().contains("can't be opened: " + identity + " and its copy are damaged"), refused.log());
     }
 
     @Test
@@ -357,7 +374,7 @@ class ServeIT {
                     "1@127.0.0.1:7001,2@127.0.0.1:7002");
             var unusable = ServeProcess.runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
             var fourth = directory.resolve("fourth");
-            Files.writeString(Files.createDirectories(fourth.resolve("tls")).resolve("node.pem"), "no certificate");
+            Files.writeString(Files.createDirectories(fourth.resolve("tls")).resolve("node.json"), "no certificate");
             DirectoryFormat.mark(fourth);
             var damaged = ServeProcess.runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 

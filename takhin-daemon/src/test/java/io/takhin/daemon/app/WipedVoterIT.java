@@ -11,6 +11,7 @@ import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -79,6 +80,62 @@ class WipedVoterIT {
             var verified = cluster.call(3, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request());
             assertTrue(verified.identical(), verified.toString());
             assertFindsAnAlteredByte(cluster);
+        }
+    }
+
+    @Test
+    void repairsOneBadCopyOfAFileAndIsReplacedAsAdvisedAfterLosingBoth() throws Exception {
+        try (var cluster = new ClusterProcesses(directory, 3)) {
+            // Given
+            cluster.startVoters(1, 2, 3);
+            cluster.call(
+                    1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false, false));
+            var acknowledged = produce(cluster, 0);
+            var data = cluster.data(3);
+            cluster.kill(3);
+            Files.writeString(data.resolve("peers.json"), "");
+            Files.writeString(data.resolve("format.json"), "{");
+            Files.delete(data.resolve("node.json"));
+            cluster.startAgain(3, 1, 2, 3);
+            cluster.await("node 3 healthy", () -> cluster.health(3).healthy());
+            var repaired = cluster.log(3);
+            cluster.kill(3);
+            Files.writeString(data.resolve("node.json"), "");
+            Files.delete(data.resolve("node.json.copy"));
+
+            // When
+            cluster.startAgain(3, 1, 2, 3);
+            int code = cluster.exit(3);
+            var refusal = cluster.log(3);
+            var steps = DirectoryReset.reset(data, true, false).nextSteps();
+            cluster.await("a leader of the two", () -> cluster.health(1).ready());
+            cluster.call(1, AdminMethods.MEMBERS_REMOVE, new MembersRemove.Request("3", false, null, false));
+            cluster.startAgain(3, 1, 2, 3);
+            cluster.await(
+                    "the advice", () -> reasons(cluster, 3).contains("then takhin add-voter 3 " + cluster.raft(3)));
+            cluster.call(
+                    1, AdminMethods.MEMBERS_ADD, new MembersAdd.Request("3", cluster.raft(3), false, false, false));
+            cluster.await(
+                    "all healthy",
+                    () -> IntStream.of(1, 2, 3)
+                            .allMatch(id -> cluster.health(id).healthy()));
+
+            // Then
+            assertEquals(
+                    3,
+                    repaired.lines()
+                            .filter(line -> line.contains("from its copy"))
+                            .count(),
+                    repaired);
+            assertEquals(1, code);
+            assertTrue(refusal.contains(data.resolve("node.json") + " and its copy are damaged"), refusal);
+            assertFalse(refusal.contains("DamagedFileException"), refusal);
+            assertTrue(steps.getFirst().contains("takhin remove-server"), steps::toString);
+            assertEquals(acknowledged, read(cluster, acknowledged.size()));
+            assertTrue(cluster.call(3, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
+                    .identical());
+            assertTrue(Files.isDirectory(data.resolve("before-reset-1/logs")));
+            assertFalse(NodeFiles.isOnlyNode(cluster.data(1)));
         }
     }
 

@@ -14,11 +14,14 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChronicleMetadataStoreTest extends MetadataStoreContractTest {
 
@@ -206,6 +209,34 @@ class ChronicleMetadataStoreTest extends MetadataStoreContractTest {
 
             // Then
             assertEquals(20, store.image().topics().size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "emptied", "cut", "flipped", "older"})
+    void startsEmptyWhenTheMapIs(String fault) throws Exception {
+        // Given
+        open(directory).close();
+        var older = Files.readAllBytes(onlyMap());
+        Files.delete(directory.resolve("CLEAN"));
+        fill();
+        var bytes = Files.readAllBytes(onlyMap());
+        switch (fault) {
+            case "deleted" -> Files.delete(onlyMap());
+            case "emptied" -> Files.write(onlyMap(), new byte[0]);
+            case "cut" -> Files.write(onlyMap(), Arrays.copyOf(bytes, bytes.length / 2));
+            case "older" -> Files.write(onlyMap(), older);
+            default -> {
+                bytes[20] ^= 1;
+                Files.write(onlyMap(), bytes);
+            }
+        }
+
+        // When
+        try (var store = open(directory)) {
+            // Then
+            assertEquals(MetadataImage.EMPTY, store.image());
+            assertEquals(0, store.appliedIndex());
         }
     }
 

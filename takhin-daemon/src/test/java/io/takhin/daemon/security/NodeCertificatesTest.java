@@ -118,7 +118,8 @@ class NodeCertificatesTest {
 
         // When
         moved.renew(ca, new NodeName("c1", 1));
-        var text = Files.readString(directory.resolve("c11" + ca.hashCode()).resolve("tls/node.pem"));
+        var text = Files.readString(directory.resolve("c11" + ca.hashCode()).resolve("tls/node.json"))
+                .replace("\\n", "\n");
 
         // Then
         assertTrue(HostNames.covers(Pem.certificates(text).getFirst(), hosts), text);
@@ -197,8 +198,9 @@ class NodeCertificatesTest {
     void rejectsADamagedFileAndNamesIt() throws Exception {
         // Given
         node(1, "c1", ca);
-        var file = directory.resolve("c11" + ca.hashCode()).resolve("tls/node.pem");
+        var file = directory.resolve("c11" + ca.hashCode()).resolve("tls/node.json");
         Files.writeString(file, "garbage");
+        Files.delete(file.resolveSibling("node.json.copy"));
 
         // When
         var refused = assertThrows(IOException.class, () -> open("c11" + ca.hashCode()));

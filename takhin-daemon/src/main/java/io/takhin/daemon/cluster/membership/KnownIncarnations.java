@@ -1,14 +1,13 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.common.file.DurableFiles;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.file.StateFile;
 import io.takhin.daemon.cluster.apply.PeerAdmission;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.raft.peer.PeerIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class KnownIncarnations {
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownIncarnations.class);
-    private static final String FILE = "peers.json";
+    private static final String FILE = NodeFiles.PEERS;
 
     private final Path directory;
     private final String votersKey;
@@ -37,10 +36,11 @@ public final class KnownIncarnations {
      * The content of the file, by node id as text.
      *
      * @param joined when other nodes were added, as {@link PeerIdentity#joinedIndex}
+     * @param alone whether all of them have left the cluster; see {@link NodeFiles#isOnlyNode}
      */
-    record Content(Map<String, String> incarnations, Map<String, Long> joined) {
+    record Content(Map<String, String> incarnations, Map<String, Long> joined, boolean alone) {
 
-        private static final Content EMPTY = new Content(Map.of(), Map.of());
+        private static final Content EMPTY = new Content(Map.of(), Map.of(), false);
 
         Content {
             incarnations = Map.copyOf(incarnations);
@@ -53,7 +53,7 @@ public final class KnownIncarnations {
             newIncarnations.put(id, incarnation);
             var newJoined = new TreeMap<>(joined);
             newJoined.put(id, joinedIndex);
-            return new Content(newIncarnations, newJoined);
+            return new Content(newIncarnations, newJoined, alone);
         }
     }
 
@@ -127,17 +127,32 @@ public final class KnownIncarnations {
         }
     }
 
+    /** Records whether this node is the only member, if it has ever met another. Only advice depends on it. */
+    synchronized void alone(boolean alone) {
+        try {
+            var known = read();
+            if (known.alone != alone && !known.incarnations.isEmpty()) {
+                write(new Content(known.incarnations, known.joined, alone));
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("Could not record whether this node is the only member");
+        }
+    }
+
     private Content read() throws IOException {
         if (content == null) {
-            var file = directory.resolve(FILE);
-            content = Files.exists(file) ? NodeFiles.read(file, Content.class) : Content.EMPTY;
+            content = file(directory).read().orElse(Content.EMPTY);
         }
         return content;
     }
 
     private void write(Content newContent) throws IOException {
         DurableFiles.createDirectories(directory);
-        DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(newContent));
+        file(directory).write(newContent);
         content = newContent;
+    }
+
+    private static StateFile<Content> file(Path directory) {
+        return new StateFile<>(directory.resolve(FILE), Content.class);
     }
 }

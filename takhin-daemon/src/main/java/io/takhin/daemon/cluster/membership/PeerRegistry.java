@@ -88,6 +88,11 @@ public final class PeerRegistry implements PeerGate {
         incomplete = newIncomplete;
     }
 
+    /** This node's data directory. */
+    public Path directory() {
+        return directory;
+    }
+
     /** The identity in this node's directory. */
     public NodeIdentity identity() {
         return identity;
@@ -121,6 +126,8 @@ public final class PeerRegistry implements PeerGate {
     /** Updates the members of the cluster; see {@link FormerMembers#update}. */
     public void updateMembers(Supplier<NodeStatus.Configuration> own, List<NodeStatus> others) {
         formerMembers.update(identity.nodeId(), own, others);
+        var members = own.get();
+        incarnations.alone(members.voters().size() == 1 && members.learners().isEmpty());
     }
 
     @Override

@@ -3,11 +3,8 @@ package io.takhin.daemon.cluster.membership;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.file.DurableFiles;
-import io.takhin.common.json.RecordJson;
-import io.takhin.daemon.cluster.node.NodeFiles;
+import io.takhin.common.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -26,18 +23,17 @@ public record RemovedMark(int nodeId, String clusterId, long index, boolean copi
 
     /** Writes the file; it survives a power loss on return. */
     public void write(Path directory) throws IOException {
-        DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(this));
+        file(directory).write(this);
     }
 
     /** Whether a directory has the file. */
     public static boolean isIn(Path directory) {
-        return Files.exists(directory.resolve(FILE));
+        return file(directory).exists();
     }
 
     /** Whether the records of a removed node may have no other copy. */
     public static boolean mayBeLastCopy(Path directory) throws IOException {
-        return isIn(directory)
-                && !NodeFiles.read(directory.resolve(FILE), RemovedMark.class).copied();
+        return file(directory).read().filter(mark -> !mark.copied()).isPresent();
     }
 
     /**
@@ -47,12 +43,16 @@ public record RemovedMark(int nodeId, String clusterId, long index, boolean copi
      */
     public static void refuse(Path directory) throws IOException {
         if (isIn(directory)) {
-            var mark = NodeFiles.read(directory.resolve(FILE), RemovedMark.class);
+            var mark = file(directory).read().orElseThrow();
             throw new TakhinException(AdminError.of(
                             ErrorCode.REFUSED,
                             "node " + mark.nodeId() + " was removed from cluster " + mark.clusterId()
                                     + " and can't start with its old data in " + directory)
                     .withHint("to use the node again: takhin server reset --data-dir " + directory));
         }
+    }
+
+    private static StateFile<RemovedMark> file(Path directory) {
+        return new StateFile<>(directory.resolve(FILE), RemovedMark.class);
     }
 }

@@ -1,9 +1,7 @@
 package io.takhin.daemon.cluster.node;
 
-import io.takhin.common.file.DurableFiles;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostedDataGroups {
 
-    private static final String FILE = "groups.json";
+    /** The name of the file. */
+    public static final String FILE = "groups.json";
+
     private static final int VERSION = 1;
 
     private final Path directory;
@@ -49,18 +49,17 @@ public final class HostedDataGroups {
 
     /** Reads the file in a data directory of a cluster that began with this number of data groups. */
     public static HostedDataGroups in(Path directory, int dataGroups) throws IOException {
-        var file = directory.resolve(FILE);
         return new HostedDataGroups(
                 directory,
-                Files.exists(file)
-                        ? NodeFiles.read(file, Content.class)
-                        : new Content(
-                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of(), null));
+                file(directory)
+                        .read()
+                        .orElseGet(() -> new Content(
+                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of(), null)));
     }
 
     /** Whether a node has other data groups than those that its cluster began with. */
     public static boolean hasChanged(Path directory) {
-        return Files.exists(directory.resolve(FILE));
+        return file(directory).exists();
     }
 
     /** Marks a new directory as one without data groups; the node gets its replicas from the cluster. */
@@ -120,6 +119,10 @@ public final class HostedDataGroups {
 
     /** Stores the groups; survives a power loss on return. */
     public synchronized void write() throws IOException {
-        DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(content));
+        file(directory).write(content);
+    }
+
+    private static StateFile<Content> file(Path directory) {
+        return new StateFile<>(directory.resolve(FILE), Content.class);
     }
 }

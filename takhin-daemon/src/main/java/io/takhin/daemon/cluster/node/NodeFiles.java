@@ -1,29 +1,48 @@
 package io.takhin.daemon.cluster.node;
 
-import io.takhin.common.json.JsonFormatException;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the JSON files of a data directory. */
+/** What an operator does about a node that can't continue with its files. */
 public final class NodeFiles {
 
-    /** What to do about a file that can't be read. */
-    public static final String NEXT_STEP = "; restore it from a backup, or replace the node";
+    /** The file in which a node records every peer that it has met. */
+    public static final String PEERS = "peers.json";
+
+    private record Peers(boolean alone) {}
 
     private NodeFiles() {}
 
-    /**
-     * Reads a file. Ignores unknown members.
-     *
-     * @throws IOException if it can't be read or is damaged; the message names it and the next step
-     */
-    public static <T> T read(Path file, Class<T> type) throws IOException {
+    /** The advice for the node of a local data directory: a clause that ends with one command. Reads small files. */
+    public static String nextStep(Path dataDirectory) {
+        return isOnlyNode(dataDirectory)
+                ? "no other node is known to have this data, so keep " + dataDirectory
+                        + "; put the file back, or restore a backup into another directory: takhin backup restore"
+                : replacement(dataDirectory.toAbsolutePath().toString());
+    }
+
+    /** The advice for another node of this cluster, whose data directory is unknown here. */
+    public static String nextStepOfPeer() {
+        return replacement("DIR");
+    }
+
+    private static String replacement(String directory) {
+        return "to copy the node's data from the other nodes and keep its old files, run while it is stopped:"
+                + " takhin server reset --force --data-dir " + directory;
+    }
+
+    /** Whether the readable files of a directory show no other member of its cluster. */
+    public static boolean isOnlyNode(Path directory) {
+        var peers = new StateFile<>(directory.resolve(PEERS), Peers.class);
         try {
-            return RecordJson.read(Files.readAllBytes(file), type, RecordJson.Unknown.IGNORE);
-        } catch (JsonFormatException e) {
-            throw new IOException(file + " is damaged (" + e.getMessage() + ")" + NEXT_STEP, e);
+            return peers.exists()
+                    ? peers.read().orElseThrow().alone()
+                    : NodeIdentity.of(directory)
+                            .map(identity -> identity.initialVoters().size() == 1)
+                            .orElse(true);
+        } catch (IOException e) {
+            return !peers.exists();
         }
     }
 }

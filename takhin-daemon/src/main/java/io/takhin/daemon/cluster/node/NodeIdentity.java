@@ -4,12 +4,11 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.file.StateFile;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.port.IdSource;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +52,8 @@ public record NodeIdentity(
         FORMED
     }
 
-    private static final String FILE = "node.json";
+    /** The name of the file. */
+    public static final String FILE = "node.json";
 
     private static final int VERSION = 1;
 
@@ -172,15 +172,13 @@ public record NodeIdentity(
     /** Writes the identity to a directory; it survives a power loss on return. */
     public void write(Path directory) throws IOException {
         DurableFiles.createDirectories(directory);
-        DurableFiles.replace(directory.resolve(FILE), RecordJson.toBytes(this));
+        file(directory).write(this);
     }
 
     /** Reads the identity from a directory; empty for a new one. */
     public static Optional<NodeIdentity> of(Path directory) throws IOException {
-        var file = directory.resolve(FILE);
-        return Files.exists(file)
-                ? Optional.of(NodeFiles.read(file, NodeIdentity.class).supported(file))
-                : Optional.empty();
+        var file = file(directory);
+        return file.read().map(identity -> identity.supported(file.path()));
     }
 
     private NodeIdentity supported(Path file) {
@@ -201,5 +199,14 @@ public record NodeIdentity(
     /** A description for messages. */
     public String describe() {
         return "node " + nodeId + " of cluster " + clusterId + " with " + dataGroups + " data groups";
+    }
+
+    /** Whether a directory has an identity, intact or not. */
+    public static boolean isIn(Path directory) {
+        return file(directory).exists();
+    }
+
+    private static StateFile<NodeIdentity> file(Path directory) {
+        return new StateFile<>(directory.resolve(FILE), NodeIdentity.class);
     }
 }

@@ -62,9 +62,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
                             ErrorCode.REFUSED,
                             "the Raft log of group " + ids.name(id) + " is missing in " + directory
                                     + ": entries that this node acknowledged may be lost, so it must not vote")
-                    .withHint("put " + directory + " back, or run takhin remove-server " + options.nodeId()
-                            + ", which checks that the other nodes have everything, delete " + options.directory()
-                            + ", and add the node again"));
+                    .withHint("put " + directory + " back; if it is lost: " + NodeFiles.nextStep(options.directory())));
         }
     }
 

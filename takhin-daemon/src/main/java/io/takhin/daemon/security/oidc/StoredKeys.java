@@ -1,10 +1,8 @@
 package io.takhin.daemon.security.oidc;
 
-import io.takhin.common.file.DurableFiles;
+import io.takhin.common.file.StateFile;
 import io.takhin.common.json.JsonFormatException;
-import io.takhin.common.json.RecordJson;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +26,9 @@ record StoredKeys(Path file, String issuer) {
     /** The stored keys; none if they are of another issuer. */
     KeySet read() {
         try {
-            if (Files.exists(file)) {
-                var content = RecordJson.read(Files.readAllBytes(file), Content.class, RecordJson.Unknown.IGNORE);
-                if (content.version == VERSION && content.issuer.equals(issuer)) {
-                    return KeySet.parse(content.keys);
-                }
+            var content = new StateFile<>(file, Content.class).read().orElse(null);
+            if (content != null && content.version == VERSION && content.issuer.equals(issuer)) {
+                return KeySet.parse(content.keys);
             }
         } catch (IOException | JsonFormatException | IllegalArgumentException e) {
             LOG.atWarn()
@@ -46,7 +42,7 @@ record StoredKeys(Path file, String issuer) {
     /** Replaces the stored keys; returns whether that has succeeded. */
     boolean write(KeySet keys) {
         try {
-            DurableFiles.replace(file, RecordJson.toBytes(new Content(VERSION, issuer, keys.json())));
+            new StateFile<>(file, Content.class).write(new Content(VERSION, issuer, keys.json()));
             return true;
         } catch (IOException e) {
             LOG.atWarn()
