@@ -71,7 +71,7 @@
                 org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogInputStream.class, org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogInputStream$*.class,
                 org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogReader.class, org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogReader$*.class,
                 org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogWorker.class, org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogWorker$*.class,
-                org/apache/ratis/util/AtomicFileOutputStream.class, org/apache/ratis/util/AtomicFileOutputStream$*.class,
+                org/apache/ratis/server/storage/RaftStorageImpl.class, org/apache/ratis/server/storage/RaftStorageImpl$*.class,
                 org/apache/ratis/util/AwaitToRun.class, org/apache/ratis/util/AwaitToRun$*.class,
                 org/apache/ratis/util/ConcurrentUtils.class, org/apache/ratis/util/ConcurrentUtils$*.class,
                 org/apache/ratis/util/JmxRegister.class, org/apache/ratis/util/JmxRegister$*.class,

@@ -15,4 +15,19 @@ public record LogPosition(long term, long index) {
     public boolean isAheadOf(LogPosition other) {
         return term != other.term ? term > other.term : index > other.index;
     }
+
+    /** The more up-to-date of two positions. */
+    public LogPosition max(LogPosition other) {
+        return isAheadOf(other) ? this : other;
+    }
+
+    /** The less up-to-date of two positions. */
+    public LogPosition min(LogPosition other) {
+        return isAheadOf(other) ? other : this;
+    }
+
+    /** Whether no log can have entries at both positions, because terms never decrease within a log. */
+    public boolean excludes(LogPosition other) {
+        return term != other.term && (term < other.term ? index >= other.index : index <= other.index);
+    }
 }

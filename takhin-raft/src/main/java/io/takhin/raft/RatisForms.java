@@ -1,6 +1,7 @@
 package io.takhin.raft;
 
 import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -55,5 +56,13 @@ public final class RatisForms {
 
     public static TermIndex at(LogPosition position) {
         return TermIndex.valueOf(position.term(), position.index());
+    }
+
+    public static LogPosition position(TermIndex entry) {
+        return new LogPosition(entry.getTerm(), entry.getIndex());
+    }
+
+    public static LogPosition position(TermIndexProto entry) {
+        return new LogPosition(entry.getTerm(), entry.getIndex());
     }
 }

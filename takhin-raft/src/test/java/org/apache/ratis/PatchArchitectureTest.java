@@ -13,11 +13,21 @@ import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** Patches depend only on Ratis and the JDK, and are checked for nulls like the other modules. */
+/**
+ * Patches depend only on Ratis, the JDK and the rules for lost entries, and are checked for nulls like the other
+ * modules.
+ */
 class PatchArchitectureTest {
 
     private static final String[] KNOWN = {
-        "java..", "org.apache.ratis..", "com.yammer.metrics..", "org.slf4j..", "org.jspecify.."
+        "java..",
+        "org.apache.ratis..",
+        "com.yammer.metrics..",
+        "org.slf4j..",
+        "org.jspecify..",
+        "io.takhin.raft",
+        "io.takhin.raft.loss",
+        "io.takhin.common.file"
     };
 
     @Test

@@ -50,9 +50,10 @@ public record SnapshotCreateCommand(Clients clients) implements Command {
     public Description description() {
         return Description.of("snapshot create", "write a snapshot on the nodes now")
                 .details("Every node writes a snapshot of its state every minute or 256 MB. This command writes one"
-                        + " now and purges the Raft logs up to it, for instance before a restart, which then"
-                        + " has nothing to replay. It stays in the node's data directory; \"takhin backup create\""
-                        + " writes a backup. The cluster keeps serving. Exits 11 if some nodes failed.")
+                        + " now and purges the Raft logs up to it, except for the last file of up to 16 MiB. A"
+                        + " restart then has nothing to replay, and a node that is down will copy the snapshot."
+                        + " It stays in the node's data directory; \"takhin backup create\" writes a backup. The"
+                        + " cluster keeps serving. Exits 11 if some nodes failed.")
                 .arguments(ID)
                 .options(DRY_RUN)
                 .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.PARTIAL)

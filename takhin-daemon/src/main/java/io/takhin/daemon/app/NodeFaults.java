@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,6 +50,7 @@ final class NodeFaults implements FaultHandler {
     private volatile IntSupplier deletion = () -> 0;
     private volatile Skipped skipped = Skipped.NONE;
     private volatile Skipped repaired = Skipped.NONE;
+    private final List<String> raftDamage = new CopyOnWriteArrayList<>();
     private final AtomicLong repairs = new AtomicLong();
     private volatile Supplier<Map<PartitionId, String>> damage = Map::of;
     private volatile Supplier<Optional<String>> lostLogs = Optional::empty;
@@ -118,6 +120,16 @@ final class NodeFaults implements FaultHandler {
     }
 
     @Override
+    public void raftFileDamaged(String group, String damage) {
+        LOG.atWarn()
+                .addKeyValue("group", group)
+                .addKeyValue("damage", damage)
+                .log("a Raft group starts without its damaged files; check the disk");
+        raftDamage.add(
+                "at the start of " + group + ", " + damage + ": check the disk, then run takhin health --acknowledge");
+    }
+
+    @Override
     public void unsupported(String reason) {
         if (unsupported.compareAndSet(null, reason)) {
             LOG.atError()
@@ -176,7 +188,8 @@ final class NodeFaults implements FaultHandler {
     int acknowledge(boolean deleteUnreadable) {
         int records = deleteUnreadable ? deletion.getAsInt() : 0;
         synchronized (this) {
-            int count = skipped.count + repaired.count;
+            int count = skipped.count + repaired.count + raftDamage.size();
+            raftDamage.clear();
             if (lostLogs.get().isPresent()) {
                 lostLogs = Optional::empty;
                 count++;
@@ -214,6 +227,7 @@ final class NodeFaults implements FaultHandler {
                     "replica-repaired",
                     replaced.count == 1 ? replaced.last : replaced.count + " repairs, last: " + replaced.last));
         }
+        raftDamage.forEach(text -> reasons.add(new Health.Reason("raft-file-damaged", text)));
         addFirst(reasons, "log-damaged", damage.get());
         var entries = skipped;
         if (entries.count > 0) {

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster;
 
 import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
@@ -36,6 +37,7 @@ record ClusterStatus(
         DataGroupLocations locations,
         StartupCatchUp catchUp,
         PeerRegistry registry,
+        LostEntries lostEntries,
         BooleanSupplier forming) {
 
     ClusterView cluster(boolean closing) {
@@ -104,9 +106,9 @@ record ClusterStatus(
     private List<NodeCondition.Problem> problems() {
         var problems = new ArrayList<NodeCondition.Problem>();
         registry.problems().forEach(text -> problems.add(new NodeCondition.Problem("node-refused", text)));
-        registry.failedLinks()
-                .forEach(link -> problems.add(
-                        new NodeCondition.Problem(link.code(), "node " + options.nodeId() + ": " + link.text())));
+        Stream.concat(registry.failedLinks().stream(), lostEntries.problems().stream())
+                .forEach(own -> problems.add(
+                        new NodeCondition.Problem(own.code(), "node " + options.nodeId() + ": " + own.text())));
         for (var voter : groups.metadata().voters()) {
             if (monitor.withholdsStatus(voter.id())) {
                 problems.add(new NodeCondition.Problem(
@@ -228,8 +230,21 @@ record ClusterStatus(
     /** Whether a data group can't have a leader now, or was given up. The node serves the others. */
     private boolean isLost(String group) {
         return groups.image().control().placed(RaftGroupIds.dataNumber(group)).stream()
-                .anyMatch(placement ->
-                        placement.isGivenUp() || lostMajority(placement).isPresent());
+                .anyMatch(placement -> placement.isGivenUp()
+                        || ReplicaSet.of(
+                                        placement,
+                                        locations.of(placement.group()).members(),
+                                        node -> canVote(node, group),
+                                        this::isMember)
+                                .lostMajority()
+                                .isPresent());
+    }
+
+    private boolean canVote(int node, String group) {
+        var blocked = node == options.nodeId()
+                ? lostEntries.blocked()
+                : monitor.status(node).map(NodeStatus::blocked).orElse(List.of());
+        return monitor.alive(node) && !blocked.contains(group);
     }
 
     private static List<Integer> nodeIds(List<RaftMember> peers) {

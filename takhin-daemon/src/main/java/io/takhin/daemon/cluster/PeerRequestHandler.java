@@ -128,6 +128,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
     /** A replica that was being added when its data group lost its majority never starts, but may have the records. */
     private static boolean isForRecovery(Parts connected, RaftGroupMember<?> group, @Nullable ReplicaQuery query) {
         return query instanceof ReplicaQuery.InspectLog
+                || query instanceof ReplicaQuery.ReportLog
                 || (query != null
                         && group instanceof DataGroupMember data
                         && connected
@@ -147,6 +148,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
         if (query instanceof ReplicaQuery.Elected(var node)) {
             connected.member.monitor().query(node);
             return CompletableFuture.completedFuture(new byte[0]);
+        }
+        if (query instanceof ReplicaQuery.ReleaseLog) {
+            return group.maintenance().releaseLog().thenApply(_ -> new byte[0]);
         }
         // A status request never waits for other work, because a node that does not reply counts as unreachable.
         return query instanceof ReplicaQuery.Status
@@ -182,9 +186,16 @@ final class PeerRequestHandler implements PeerMessageHandler {
                     ReplicaQuery.TopicSizes _ -> group.machine().answer(json);
             case ReplicaQuery.Extents _, ReplicaQuery.Hash _, ReplicaQuery.TakeSnapshot _, ReplicaQuery.InspectLog _ ->
                 connected.admin.answer(group, query);
+            case ReplicaQuery.ReportLog _ ->
+                RecordJson.toBytes(group.integrity()
+                        .orElseThrow(() -> new IOException("the Raft log is closed"))
+                        .report());
             case ReplicaQuery.Join _ -> throw new IOException("this node belongs to a cluster already");
-            case ReplicaQuery.Status _, ReplicaQuery.Admit _, ReplicaQuery.OnPartition _, ReplicaQuery.Elected _ ->
-                throw new IllegalStateException("answered before");
+            case ReplicaQuery.Status _,
+                    ReplicaQuery.Admit _,
+                    ReplicaQuery.OnPartition _,
+                    ReplicaQuery.Elected _,
+                    ReplicaQuery.ReleaseLog _ -> throw new IllegalStateException("answered before");
         };
     }
 

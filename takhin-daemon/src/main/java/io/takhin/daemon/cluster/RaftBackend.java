@@ -159,6 +159,7 @@ public final class RaftBackend implements Backend {
                 member.locations(),
                 catchUp,
                 registry,
+                member.lostEntries(),
                 member::isForming);
         this.isolation = new IsolationDetector(groups, options.tuning().electionMax());
         var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, member.locations());
@@ -177,7 +178,10 @@ public final class RaftBackend implements Backend {
     void start(PeerRequestHandler handler, String listen) throws IOException {
         handler.connect(new PeerRequestHandler.Parts(
                 groups, links, member, admin, ports.space(), new PartitionQueryHandler(requests, views)));
-        registry.logs(groups::lastEntries, () -> !groups.replicas().offline().isEmpty());
+        registry.logs(
+                groups::lastEntries,
+                groups::inDoubt,
+                () -> !groups.replicas().offline().isEmpty());
 
         directories.check(node.opened());
         try {

@@ -32,6 +32,14 @@ public interface FaultHandler {
     }
 
     /**
+     * The start has found damage in the log or a snapshot of a Raft group. The node reports it until an operator
+     * acknowledges it.
+     */
+    default void raftFileDamaged(String group, String damage) {
+        // Not a fault of this process.
+    }
+
+    /**
      * The log contains an entry of a newer feature level. The node stops applying entries, closes its backend and only
      * reports its health, with this reason.
      */

@@ -673,6 +673,7 @@ class PlacementIT {
         var ids = new RaftGroupIds(node.metadata().clusterId(), List.of(), 0);
         var driver = new PlacementDriver(
                 groups, member.monitor(), member.locations(), metadata, ids, peers, TIMEOUT, member::status);
-        return new DataGroupRecovery(groups, member.monitor(), metadata, driver, ids, peers, InstantSource.system());
+        return new DataGroupRecovery(
+                groups, member.monitor(), metadata, driver, ids, peers, InstantSource.system(), member.lostEntries());
     }
 }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,8 @@ class PeerCertificatesTest {
     }
 
     private static PeerIdentity member(int id) {
-        return new PeerIdentity("dGFraGluLXRlc3QtY2x1cw", id, "first", 0, "start", "127.0.0.1:1", Map.of(), null);
+        return new PeerIdentity(
+                "dGFraGluLXRlc3QtY2x1cw", id, "first", 0, "start", "127.0.0.1:1", Map.of(), null, List.of());
     }
 
     private interface Client {

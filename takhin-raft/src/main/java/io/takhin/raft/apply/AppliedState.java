@@ -27,6 +27,13 @@ public final class AppliedState {
      */
     public record Limits(long intervalNanos, long bytes) {}
 
+    /** Decides whether a leader's snapshot may replace the state. */
+    @FunctionalInterface
+    public interface SnapshotCheck {
+        /** Throws unless it may. */
+        void accept(Snapshot snapshot) throws IOException;
+    }
+
     /**
      * While a partition's log is offline on this node, no snapshot is written, so that the Raft log keeps the entries
      * that the partition will need. Once this multiple of the usual number of bytes has been applied, one is written
@@ -172,6 +179,9 @@ public final class AppliedState {
     }
 
     private void advance(LogPosition at) {
+        if (at.term() != last.term()) {
+            snapshotter.termBegan(at);
+        }
         last = at;
         if (!parts.isPending(at)) {
             parts.close();
@@ -304,8 +314,9 @@ public final class AppliedState {
      * @throws IOException if the snapshot is not newer than this state, or can't be copied completely; what was copied
      *     is kept, and the next attempt resumes there
      */
-    public LogPosition install(RaftGroupMachine.Source leader) throws IOException {
+    public LogPosition install(RaftGroupMachine.Source leader, SnapshotCheck check) throws IOException {
         var snapshot = machine.newestSnapshot(leader);
+        check.accept(snapshot);
         lockState();
         try {
             if (sealed) {
@@ -340,6 +351,7 @@ public final class AppliedState {
             installing = false;
             parts.close();
             // The machine already has this state, even if its snapshot could not be written.
+            snapshotter.continues(snapshot);
             included = snapshot.at();
             last = snapshot.at();
             isUnwritten = true;

@@ -28,6 +28,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -302,7 +303,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
             return Optional.empty();
         }
         try {
-            var copied = state.install(source);
+            var copied = state.install(source, log.join()::requireConsistent);
             pendingInstallIndex = firstInLog.index();
             return Optional.of(copied);
         } catch (UnsupportedLevelException e) {
@@ -409,7 +410,13 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        events.failed(id, "the Raft log of " + snapshotter.group() + " can't be written", cause);
+        events.failed(
+                id,
+                "the Raft log of " + snapshotter.group()
+                        + (cause instanceof RaftLogIOException
+                                ? " can't be read; start the node again, which repairs it"
+                                : " can't be written"),
+                cause);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.takhin.raft.apply;
 
 import io.takhin.raft.LogPosition;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -18,4 +19,11 @@ public interface RaftLogReader {
 
     /** The position of the last entry; empty if the log has none. */
     Optional<LogPosition> last() throws IOException;
+
+    /**
+     * Checks that a leader's snapshot continues the entries that this replica knows to be committed.
+     *
+     * @throws IOException if it does not, which only a disk that loses entries can cause
+     */
+    default void requireConsistent(Snapshot snapshot) throws IOException {}
 }

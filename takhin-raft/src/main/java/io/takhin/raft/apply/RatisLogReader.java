@@ -1,11 +1,13 @@
 package io.takhin.raft.apply;
 
 import io.takhin.raft.LogPosition;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.LogGuard;
 
 /** Reads the log of a Raft group on a Ratis server. */
 record RatisLogReader(RaftServer server, RaftGroupId group) implements RaftLogReader {
@@ -27,6 +29,17 @@ record RatisLogReader(RaftServer server, RaftGroupId group) implements RaftLogRe
     public Optional<LogPosition> last() throws IOException {
         return Optional.ofNullable(log().getLastEntryTermIndex())
                 .map(last -> new LogPosition(last.getTerm(), last.getIndex()));
+    }
+
+    @Override
+    public void requireConsistent(Snapshot snapshot) throws IOException {
+        var division = server.getDivision(group);
+        long term = division.getInfo().getCurrentTerm();
+        if (snapshot.at().term() > term) {
+            // The next start would take the stored vote for an outdated file.
+            throw new IOException("the snapshot is of a later term than this replica knows");
+        }
+        LogGuard.of(division).requireConsistent(term, snapshot.terms()::stream);
     }
 
     private RaftLog log() throws IOException {

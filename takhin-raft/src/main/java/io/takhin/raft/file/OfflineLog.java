@@ -4,9 +4,9 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
-import io.takhin.raft.group.RaftSettings;
+import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -27,15 +26,14 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ProtoUtils;
-import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft log of one group that no server has open:
  *
  * <pre>
- * current/raft-meta                 term and vote
- * current/raft-meta.conf            a configuration, older than those in the log
+ * current/raft-meta                 term, vote and a configuration, see {@link RaftMeta}
+ * current/raft-end                  see {@link LogMark}
  * current/log_[first]-[last]        closed segments: header, then length, entry, checksum of each
  * current/log_inprogress_[first]    the open segment, followed by old data of the reused file
  * </pre>
@@ -49,7 +47,6 @@ public final class OfflineLog {
     private static final int TERMS_SKIPPED = 10_000;
 
     private static final int CHECKSUM_BYTES = 4;
-    private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf(RaftSettings.ENTRY_BYTES_MAX);
 
     private final Path current;
     private final List<LogSegmentPath> segments;
@@ -73,13 +70,9 @@ public final class OfflineLog {
     public static OfflineLog read(Path directory) throws IOException {
         var current = directory.resolve("current");
         var log = new OfflineLog(current, RaftFiles.segments(current));
-        var meta = new Properties();
-        meta.load(new StringReader(Files.readString(current.resolve(RaftFiles.META))));
-        log.term = Long.parseLong(meta.getProperty(RaftFiles.TERM, "0"));
-        var stored = RaftFiles.configuration(current);
-        if (Files.exists(stored)) {
-            log.configuration = LogEntryProto.parseFrom(Files.readAllBytes(stored));
-        }
+        var meta = RaftMeta.read(current);
+        log.term = meta.term();
+        log.configuration = meta.configurationEntry().orElse(null);
         for (var segment : log.segments) {
             log.readSegment(segment);
         }
@@ -95,7 +88,7 @@ public final class OfflineLog {
 
     private void readSegment(LogSegmentPath segment) throws IOException {
         lastSegmentBytes = SegmentedRaftLogFormat.getHeaderLength();
-        SegmentFile.read(segment.getPath().toFile(), ENTRY_BYTES_MAX, entry -> {
+        SegmentFile.read(segment.getPath().toFile(), RaftFiles.ENTRY_BYTES_MAX, entry -> {
             int size = entry.getSerializedSize();
             lastSegmentBytes += CodedOutputStream.computeUInt32SizeNoTag(size) + size + CHECKSUM_BYTES;
             last = new LogPosition(entry.getTerm(), entry.getIndex());
@@ -171,8 +164,10 @@ public final class OfflineLog {
         }
         closeLast();
         RaftFiles.writeOpenSegment(current, entries);
-        RaftFiles.writeConfiguration(current, entries.getFirst());
-        RaftFiles.writeTerm(current, newTerm);
+        RaftFiles.writeState(
+                current,
+                RaftMeta.EMPTY.withConfiguration(entries.getFirst()),
+                new LogPosition(newTerm, entries.getLast().getIndex()));
     }
 
     /** Closes the open segment: truncates it after its last entry and renames it. */

@@ -1,17 +1,17 @@
 package io.takhin.raft.file;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.group.RaftSettings;
+import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Properties;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -22,38 +22,25 @@ import org.apache.ratis.server.raftlog.segmented.SpareSegments;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Writes files of a group in the format of Ratis 3.3.0 to the group's {@code current} directory. No server may have the
- * group open. All files are on disk on return.
+ * Writes files of a group to the group's {@code current} directory. No server may have the group open. All files are on
+ * disk on return.
  */
 public final class RaftFiles {
 
     /** The directory for files of purged segments that will be used again. */
     public static final String SPARES = SpareSegments.DIRECTORY;
 
-    /** The file with the term and the vote. */
-    static final String META = "raft-meta";
-
-    /** The property of {@link #META} for the term. */
-    static final String TERM = "term";
-
     /** Prefix of the name of the last segment; its first index follows. */
     static final String OPEN = "log_inprogress_";
 
-    private static final String VOTE = "votedFor";
-    private static final String CONFIGURATION = META + ".conf";
     private static final int BUFFER_BYTES = 1 << 20;
-    private static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf(RaftSettings.ENTRY_BYTES_MAX);
+    static final SizeInBytes ENTRY_BYTES_MAX = SizeInBytes.valueOf(RaftSettings.ENTRY_BYTES_MAX);
 
     private RaftFiles() {}
 
     /** The directory of a group's log in the directory of all Raft logs. */
     public static Path log(Path logs, UUID group) {
         return logs.resolve(group.toString()).resolve("current");
-    }
-
-    /** The file with the newest configuration outside the log. */
-    static Path configuration(Path current) {
-        return current.resolve(CONFIGURATION);
     }
 
     /** The files of a log, in order. */
@@ -97,18 +84,12 @@ public final class RaftFiles {
         return name.startsWith(OPEN) ? Long.MAX_VALUE : Long.parseLong(name.substring(name.indexOf('-') + 1));
     }
 
-    static void writeConfiguration(Path current, LogEntryProto entry) throws IOException {
-        DurableFiles.replace(configuration(current), entry.toByteArray());
-    }
-
-    /** Writes the term, without a vote. */
-    static void writeTerm(Path current, long term) throws IOException {
-        var meta = new Properties();
-        meta.setProperty(TERM, Long.toString(term));
-        meta.setProperty(VOTE, "");
-        var text = new StringWriter();
-        meta.store(text, null);
-        DurableFiles.replace(current.resolve(META), text.toString().getBytes(StandardCharsets.UTF_8));
+    /**
+     * Writes the term and the configuration of a log that ends at {@code last} and is not in doubt. There is no vote.
+     */
+    static void writeState(Path current, RaftMeta meta, LogPosition last) throws IOException {
+        RaftMeta.file(current).write(meta.withVote(last.term(), ""));
+        new LogMark(LogMark.CLOSED, last, LogPosition.START, 0).write(current);
     }
 
     /** Writes a new open segment with these entries. */

@@ -1,8 +1,10 @@
 package io.takhin.raft.file;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,15 +56,15 @@ public final class RaftGroupSeed {
         var current = partial.resolve(CURRENT);
         DurableFiles.createDirectories(current);
         if (peers.isEmpty()) {
-            RaftFiles.writeTerm(current, 0);
+            RaftFiles.writeState(current, RaftMeta.EMPTY, LogPosition.START);
         } else {
             var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(0);
             peers.forEach(peer -> entry.getConfigurationEntryBuilder()
                     .addPeers(RatisForms.peer(peer).getRaftPeerProto()));
             var first = entry.build();
             RaftFiles.writeOpenSegment(current, List.of(first));
-            RaftFiles.writeConfiguration(current, first);
-            RaftFiles.writeTerm(current, term);
+
+            RaftFiles.writeState(current, RaftMeta.EMPTY.withConfiguration(first), new LogPosition(term, 0));
         }
         Files.move(partial, directory);
         DurableFiles.syncDirectory(groups);

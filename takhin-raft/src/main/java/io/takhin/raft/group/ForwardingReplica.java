@@ -2,6 +2,7 @@ package io.takhin.raft.group;
 
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.apply.RaftGroupStateMachine;
+import io.takhin.raft.loss.LogIntegrity;
 import io.takhin.raft.peer.PeerNotReadyException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +33,11 @@ public abstract class ForwardingReplica implements RaftReplica {
     @Override
     public final RaftGroupStateMachine states() {
         return replica.states();
+    }
+
+    @Override
+    public final Optional<LogIntegrity> integrity() {
+        return replica.integrity();
     }
 
     @Override

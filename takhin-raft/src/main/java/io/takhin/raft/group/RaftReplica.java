@@ -2,6 +2,7 @@ package io.takhin.raft.group;
 
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.apply.RaftGroupStateMachine;
+import io.takhin.raft.loss.LogIntegrity;
 import io.takhin.raft.peer.PeerNotReadyException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,6 +52,9 @@ public interface RaftReplica {
 
     /** Applies the entries. */
     RaftGroupStateMachine states();
+
+    /** Whether its log has lost entries; empty until the log is open. */
+    Optional<LogIntegrity> integrity();
 
     /** Keeps this replica working. */
     ReplicaMaintenance maintenance();

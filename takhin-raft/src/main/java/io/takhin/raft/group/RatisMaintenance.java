@@ -2,6 +2,7 @@ package io.takhin.raft.group;
 
 import io.takhin.raft.apply.RaftGroupStateMachine;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
@@ -12,6 +13,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.impl.Votes;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,11 @@ final class RatisMaintenance implements ReplicaMaintenance {
                         .log("The Raft log was not purged");
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<?> releaseLog() {
+        return ((SegmentedRaftLog) node.division(id).getRaftLog()).release(states.takeSnapshot());
     }
 
     @Override

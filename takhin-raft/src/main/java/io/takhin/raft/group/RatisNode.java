@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.LogGuard;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ProtoUtils;
 
@@ -101,6 +102,7 @@ public final class RatisNode implements RaftNode {
         var last = division.getRaftLog().getLastEntryTermIndex();
         var self = division.getId();
         if (last == null
+                || !LogGuard.of(division).mayCampaign()
                 || voters.size() != 1
                 || !voters.iterator().next().getId().equals(self)) {
             return;

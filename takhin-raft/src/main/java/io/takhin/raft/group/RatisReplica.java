@@ -3,6 +3,7 @@ package io.takhin.raft.group;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
 import io.takhin.raft.apply.RaftGroupStateMachine;
+import io.takhin.raft.loss.LogIntegrity;
 import io.takhin.raft.peer.PeerClient;
 import io.takhin.raft.peer.PeerNotReadyException;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Votes;
+import org.apache.ratis.server.raftlog.segmented.LogGuard;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,6 +83,11 @@ final class RatisReplica implements RaftReplica {
     @Override
     public ReplicaMaintenance maintenance() {
         return maintenance;
+    }
+
+    @Override
+    public Optional<LogIntegrity> integrity() {
+        return isOpen() ? Optional.of(LogGuard.of(division())) : Optional.empty();
     }
 
     private RaftServer server() {

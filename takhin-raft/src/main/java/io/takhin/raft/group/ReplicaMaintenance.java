@@ -1,6 +1,7 @@
 package io.takhin.raft.group;
 
 import io.takhin.raft.apply.RaftGroupStateMachine;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Maintains this node's replica of one Raft group: purges its log, and retries operations that have failed.
@@ -10,6 +11,12 @@ public interface ReplicaMaintenance {
 
     /** Purges the log up to the newest snapshot; a failure is retried after the next snapshot. */
     void purgeLog();
+
+    /**
+     * Frees the space of all log files before the newest snapshot, also of those that {@link #purgeLog} keeps for
+     * lagging followers and for reuse. Completes when they are deleted.
+     */
+    CompletableFuture<?> releaseLog();
 
     /**
      * Makes Ratis complete the installation of a snapshot that was copied from the leader, if it has not done so yet.

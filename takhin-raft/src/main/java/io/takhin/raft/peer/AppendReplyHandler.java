@@ -58,7 +58,11 @@ final class AppendReplyHandler {
                 }
             }
             case INCONSISTENCY -> {
-                inFlight.failed(sent, Optional.of(nextIndex.applyAsLong(sent.firstIndex(), reply.getNextIndex())));
+                long next = reply.getNextIndex();
+                // Ratis assumes that a follower never loses what it has acknowledged.
+                inFlight.failed(
+                        sent,
+                        Optional.of(next <= sent.matchIndex() ? next : nextIndex.applyAsLong(sent.firstIndex(), next)));
                 wake.run();
             }
             case UNRECOGNIZED ->

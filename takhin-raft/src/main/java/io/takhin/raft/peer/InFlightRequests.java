@@ -8,8 +8,11 @@ import org.apache.ratis.util.Timestamp;
 /** Append requests that a follower has not answered yet, in the order they were sent. Thread-safe. */
 final class InFlightRequests {
 
-    /** A request; {@code firstIndex} is negative for a heartbeat. */
-    record Sent(long call, long firstIndex, Timestamp time) {
+    /**
+     * A request; {@code firstIndex} is negative for a heartbeat, and {@code matchIndex} is what the follower had
+     * acknowledged before.
+     */
+    record Sent(long call, long firstIndex, long matchIndex, Timestamp time) {
 
         boolean isOlderThan(long nanos) {
             return time.elapsedTime().toLong(TimeUnit.NANOSECONDS) > nanos;
@@ -21,8 +24,9 @@ final class InFlightRequests {
      *
      * @param firstIndex the first unanswered entry
      * @param nextIndex the index that the follower requests, if any
+     * @param lostEntries whether it requests entries that it had acknowledged
      */
-    record Failure(long firstIndex, Optional<Long> nextIndex) {}
+    record Failure(long firstIndex, Optional<Long> nextIndex, boolean lostEntries) {}
 
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
     private Optional<Failure> failure = Optional.empty();
@@ -61,7 +65,10 @@ final class InFlightRequests {
         boolean counts = request.firstIndex() < 0 ? sent.isEmpty() && nextIndex.isPresent() : sent.contains(request);
         if (counts && failure.isEmpty()) {
             var oldest = sent.isEmpty() ? request : sent.peek();
-            failure = Optional.of(new Failure(oldest.firstIndex(), nextIndex));
+            failure = Optional.of(new Failure(
+                    oldest.firstIndex(),
+                    nextIndex,
+                    nextIndex.filter(next -> next <= request.matchIndex()).isPresent()));
         }
     }
 

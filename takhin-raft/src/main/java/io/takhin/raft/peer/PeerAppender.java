@@ -15,6 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -238,6 +239,7 @@ final class PeerAppender extends LogAppenderBase {
         var sent = new InFlightRequests.Sent(
                 request.getServerRequest().getCallId(),
                 count == 0 ? -1 : request.getEntries(0).getIndex(),
+                getFollower().getMatchIndex(),
                 Timestamp.currentTime());
         getFollower().updateLastRpcSendTime(count == 0);
         if (count > 0) {
@@ -262,6 +264,10 @@ final class PeerAppender extends LogAppenderBase {
             long matched = getFollower().getMatchIndex() + 1;
             var requested = failure.get().nextIndex();
             inFlight.clear();
+            if (failure.get().lostEntries()) {
+                // The only way to lower the match index in Ratis.
+                getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX);
+            }
             getFollower()
                     .setNextIndex(
                             requested.orElse(Math.max(matched, failure.get().firstIndex())));

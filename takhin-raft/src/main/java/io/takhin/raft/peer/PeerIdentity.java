@@ -1,5 +1,6 @@
 package io.takhin.raft.peer;
 
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param address where its peers reach it, {@code host:port}
  * @param lastEntries the index of the last entry on its disk, by Raft group; empty until all logs are open
  * @param incomplete true if some of its partition logs lack records, null otherwise
+ * @param inDoubt the Raft groups in which it knows that it may have lost entries, and votes accordingly
  */
 public record PeerIdentity(
         String clusterId,
@@ -23,16 +25,18 @@ public record PeerIdentity(
         String start,
         String address,
         Map<String, Long> lastEntries,
-        @Nullable Boolean incomplete) {
+        @Nullable Boolean incomplete,
+        List<String> inDoubt) {
 
-    /** Copies the map. */
+    /** Copies the collections. */
     public PeerIdentity {
         lastEntries = Map.copyOf(lastEntries);
+        inDoubt = List.copyOf(inDoubt);
     }
 
     /** A node that does not belong to a cluster yet. */
     public static PeerIdentity joining(int nodeId, String address) {
-        return new PeerIdentity("", nodeId, "", 0, "", address, Map.of(), null);
+        return new PeerIdentity("", nodeId, "", 0, "", address, Map.of(), null, List.of());
     }
 
     /** Whether partitions of it lack records, because their replicas on it are offline. */

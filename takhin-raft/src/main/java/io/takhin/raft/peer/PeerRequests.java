@@ -1,8 +1,12 @@
 package io.takhin.raft.peer;
 
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -17,6 +21,7 @@ import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.LogGuard;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
@@ -24,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes peers' requests to the Raft server, and works around four problems of Ratis 3.3.0. Thread-safe.
+ * Passes peers' requests to the Raft server if its {@link LogGuard} allows that, and works around four problems of
+ * Ratis 3.3.0. Thread-safe.
  *
  * <p><b>Candidates that can't lead.</b> A node that was just started does not serve clients yet. While other voters do,
  * it fails the pre-vote, so that one of them is elected. After two seconds without a leader it passes, because it may
@@ -65,8 +71,32 @@ final class PeerRequests {
         return server;
     }
 
+    /** Handles entries or a heartbeat. */
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        guard(division(request.getServerRequest()))
+                .requireConsistent(
+                        request.getLeaderTerm(),
+                        () -> Stream.concat(
+                                request.hasPreviousLog()
+                                        ? Stream.of(RatisForms.position(request.getPreviousLog()))
+                                        : Stream.empty(),
+                                request.getEntriesList().stream()
+                                        .map(entry -> new LogPosition(entry.getTerm(), entry.getIndex()))));
+        return server.appendEntriesAsync(request);
+    }
+
+    private static LogGuard guard(RaftServer.Division division) throws IOException {
+        try {
+            return LogGuard.of(division);
+        } catch (IllegalStateException e) {
+            throw new IOException("the Raft log is not open yet", e);
+        }
+    }
+
     /** Handles a notification that the leader's log starts later. */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        var first = RatisForms.position(request.getNotification().getFirstAvailableTermIndex());
+        guard(division(request.getServerRequest())).requireConsistent(request.getLeaderTerm(), () -> Stream.of(first));
         return server.installSnapshot(withoutKnown(request));
     }
 
@@ -82,6 +112,10 @@ final class PeerRequests {
     /** Handles a request for a vote. */
     RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         var division = division(request.getServerRequest());
+        var guard = guard(division);
+        if (!guard.mayVoteFor(RatisForms.position(request.getCandidateLastEntry()))) {
+            return answer(division, request, false);
+        }
         if (request.getPreVote()
                 && !supports.test(RatisForms.nodeId(
                         RaftPeerId.valueOf(request.getServerRequest().getRequestorId())))
@@ -103,6 +137,10 @@ final class PeerRequests {
                     .name("takhin-peer-voted")
                     .start(() ->
                             division.getStateMachine().event().notifyLeaderChanged(division.getMemberId(), candidate));
+        }
+        if (guard.doubt().isPresent()) {
+            // A candidate ignores the vote of an empty log, although this replica knows what it had.
+            reply = reply.toBuilder().clearLastEntry().build();
         }
         return reply.getShouldShutdown()
                 ? reply.toBuilder().setShouldShutdown(false).build()

@@ -130,14 +130,13 @@ final class PeerSession implements AutoCloseable {
                             request.getServerRequest().toByteArray());
                 }
                 if (request.getEntriesCount() == 0) {
-                    handleSeparately(
-                            channel, frame, () -> port.requests().server().appendEntriesAsync(request));
+                    handleSeparately(channel, frame, () -> port.requests().append(request));
                 } else if (frame.body().length <= SMALL_BYTES && !channel.hasMore()) {
-                    LogWriting.inCallerThread(() -> answer(
-                            channel, frame, () -> port.requests().server().appendEntriesAsync(request)));
+                    LogWriting.inCallerThread(
+                            () -> answer(channel, frame, () -> port.requests().append(request)));
                 } else {
                     // While another thread writes, this one receives further entries, so that one fsync covers both.
-                    answer(channel, frame, () -> port.requests().server().appendEntriesAsync(request));
+                    answer(channel, frame, () -> port.requests().append(request));
                 }
             }
             case VOTE -> {

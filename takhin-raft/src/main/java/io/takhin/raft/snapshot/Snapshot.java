@@ -3,34 +3,47 @@ package io.takhin.raft.snapshot;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
  * A group's state at one index, in the format of files and requests. Big-endian:
  *
  * <pre>
- * u32 "TKC1" | u32 CRC-32C of all that follows | i64 term | i64 index | i32 length | body
+ * u32 "TKC2" | u32 CRC-32C of all that follows | i64 term | i64 index | i32 bytes that follow |
+ * i32 number of terms | (i64 term | i64 index)... | body
  * </pre>
  *
  * @param at the last entry in it
+ * @param terms the first entry of each recent term, by which a replica checks that the snapshot continues its own log
  * @param body the state in the group's own format
  */
-public record Snapshot(LogPosition at, byte[] body) {
+public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
 
-    private static final int MAGIC = 0x544B4331;
+    private static final int MAGIC = 0x544B4332;
 
-    /** Size of the serialized form without the body, in bytes. */
+    /** Size of the serialized form up to the terms, in bytes. */
     public static final int HEADER_BYTES = 4 + 4 + 8 + 8 + 4;
+
+    /** A snapshot without earlier terms. */
+    public Snapshot(LogPosition at, byte[] body) {
+        this(at, List.of(), body);
+    }
 
     /** Serializes the snapshot. */
     public byte[] toBytes() {
-        var bytes = ByteBuffer.allocate(HEADER_BYTES + body.length)
+        int size = Integer.BYTES + terms.size() * 2 * Long.BYTES + body.length;
+        var bytes = ByteBuffer.allocate(HEADER_BYTES + size)
                 .putInt(MAGIC)
                 .putInt(0)
                 .putLong(at.term())
                 .putLong(at.index())
-                .putInt(body.length)
-                .put(body);
+                .putInt(size)
+                .putInt(terms.size());
+        terms.forEach(start -> bytes.putLong(start.term()).putLong(start.index()));
+        bytes.put(body);
         return bytes.putInt(4, crc(bytes.array())).array();
     }
 
@@ -45,12 +58,14 @@ public record Snapshot(LogPosition at, byte[] body) {
             throw new IOException("not a snapshot, or damaged");
         }
         var at = new LogPosition(in.getLong(), in.getLong());
-        var body = new byte[in.getInt()];
-        if (body.length != in.remaining()) {
-            throw new IOException("a snapshot's body has " + in.remaining() + " bytes, not " + body.length);
+        int count = in.getInt() == in.remaining() && in.remaining() >= Integer.BYTES ? in.getInt() : -1;
+        if (count < 0 || count > in.remaining() / (2 * Long.BYTES)) {
+            throw new IOException("the lengths in a snapshot do not match its size");
         }
-        in.get(body);
-        return new Snapshot(at, body);
+        var terms = Stream.generate(() -> new LogPosition(in.getLong(), in.getLong()))
+                .limit(count)
+                .toList();
+        return new Snapshot(at, terms, Arrays.copyOfRange(bytes, in.position(), bytes.length));
     }
 
     /** The size of the serialized form that begins with these bytes, which include the header; not validated. */

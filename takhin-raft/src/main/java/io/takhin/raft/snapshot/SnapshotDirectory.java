@@ -1,6 +1,7 @@
 package io.takhin.raft.snapshot;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.common.file.StateFile;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot files of one group, each named {@code <term>_<index>}. Once there are three, the next one overwrites the
- * oldest: its blocks stay allocated, so that a snapshot can be written while the disk is full. Not thread-safe.
+ * The snapshot files of one Raft group, named {@code <term>_<index>}. Each snapshot is stored twice, because the log
+ * before it is purged and an only voter has no peer to copy it from. Once there are three files, the next one
+ * overwrites the oldest: its blocks stay allocated, so that a snapshot can be written while the disk is full. Not
+ * thread-safe.
  */
 public final class SnapshotDirectory implements SnapshotStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
-    private static final Pattern NAME = Pattern.compile("(\\d+)_(\\d+)");
+    private static final Pattern NAME = Pattern.compile("(\\d+)_(\\d{1,18})(\\.copy)?");
     private static final String NEXT = "next.tmp";
     private static final int FILES = 3;
 
@@ -38,10 +42,18 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public Optional<Snapshot> newest() throws IOException {
         for (var file : files()) {
+            var bytes = Files.readAllBytes(file);
             try {
-                return Optional.of(Snapshot.read(Files.readAllBytes(file)));
+                var snapshot = Snapshot.read(bytes);
+                if (snapshot.at().index() != index(file)) {
+                    throw new IOException("it has the content of another snapshot");
+                }
+                return Optional.of(snapshot);
             } catch (IOException e) {
-                LOG.atWarn().addKeyValue("file", file).setCause(e).log("A snapshot can't be read; trying an older one");
+                LOG.atWarn()
+                        .addKeyValue("file", file)
+                        .addKeyValue("problem", e.getMessage())
+                        .log("A snapshot is damaged; trying its copy or an older one");
             }
         }
         return Optional.empty();
@@ -50,27 +62,61 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public void write(Snapshot snapshot) throws IOException {
         DurableFiles.createDirectories(directory);
+        var bytes = snapshot.toBytes();
+        write(file(snapshot.at()), bytes);
+        write(copy(snapshot.at()), bytes);
+    }
+
+    /**
+     * Rewrites the missing or damaged copies of a snapshot, and returns one that was damaged. A failure is logged: the
+     * next snapshot has two copies again.
+     */
+    public Optional<Path> repair(Snapshot snapshot) {
+        var bytes = snapshot.toBytes();
+        Optional<Path> damaged = Optional.empty();
+        for (var file : List.of(file(snapshot.at()), copy(snapshot.at()))) {
+            try {
+                if (!Files.exists(file)) {
+                    // A crash between the two writes leaves this as well.
+                    write(file, bytes);
+                } else if (!Arrays.equals(bytes, Files.readAllBytes(file))) {
+                    damaged = Optional.of(file);
+                    DurableFiles.replace(file, bytes);
+                }
+            } catch (IOException e) {
+                LOG.atWarn().addKeyValue("file", file).setCause(e).log("Could not rewrite a copy of a snapshot");
+            }
+        }
+        return damaged;
+    }
+
+    private void write(Path file, byte[] bytes) throws IOException {
         var next = directory.resolve(NEXT);
         var all = files();
-        if (all.size() >= FILES && !Files.exists(next)) {
+        if (all.size() >= FILES && index(all.getLast()) != index(file) && !Files.exists(next)) {
             Files.move(all.getLast(), next);
         }
         try (var channel = FileChannel.open(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            DurableFiles.writeFully(channel, ByteBuffer.wrap(snapshot.toBytes()));
+            DurableFiles.writeFully(channel, ByteBuffer.wrap(bytes));
             channel.truncate(channel.position());
             channel.force(true);
         }
-        Files.move(next, file(snapshot.at()), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         DurableFiles.syncDirectory(directory);
     }
 
     @Override
     public long writtenMs(LogPosition at) throws IOException {
-        return Files.getLastModifiedTime(file(at)).toMillis();
+        return Files.getLastModifiedTime(Files.exists(file(at)) ? file(at) : copy(at))
+                .toMillis();
     }
 
     private Path file(LogPosition at) {
         return directory.resolve(at.term() + "_" + at.index());
+    }
+
+    private Path copy(LogPosition at) {
+        return Path.of(file(at) + StateFile.COPY_SUFFIX);
     }
 
     /** All snapshot files, newest first. */
@@ -91,6 +137,6 @@ public final class SnapshotDirectory implements SnapshotStore {
 
     private static long index(Path file) {
         var name = String.valueOf(file.getFileName());
-        return Long.parseLong(name.substring(name.indexOf('_') + 1));
+        return Long.parseLong(name.substring(name.indexOf('_') + 1).replace(StateFile.COPY_SUFFIX, ""));
     }
 }

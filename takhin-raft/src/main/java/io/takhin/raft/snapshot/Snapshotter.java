@@ -3,11 +3,13 @@ package io.takhin.raft.snapshot;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,9 @@ public final class Snapshotter {
     /** Maximum total time that a snapshot is kept for a copy, so that the Raft log does not grow without bound. */
     private static final long PIN_NANOS_MAX = 600_000_000_000L;
 
+    /** Maximum number of terms whose first entries a snapshot names. */
+    private static final int TERMS_MAX = 256;
+
     private final String group;
     private final SnapshotStore store;
     private final Executor background;
@@ -34,6 +39,7 @@ public final class Snapshotter {
     private final AtomicBoolean underWay = new AtomicBoolean();
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile long newestMs;
+    private volatile List<LogPosition> terms = List.of();
     private volatile Pin pin = Pin.NONE;
     private volatile String problem = "";
 
@@ -68,8 +74,21 @@ public final class Snapshotter {
     /** Reads the newest snapshot from disk. */
     public Optional<Snapshot> open() throws IOException {
         newest = store.newest();
+        newest.ifPresent(this::continues);
         newestMs = newest.isPresent() ? store.writtenMs(newest.get().at()) : 0;
         return newest;
+    }
+
+    /** Notes that the state was replaced by that of a snapshot. */
+    public void continues(Snapshot snapshot) {
+        terms = snapshot.terms();
+    }
+
+    /** Notes that the first entry of a term was applied. Called by one thread at a time. */
+    public void termBegan(LogPosition first) {
+        var before = terms;
+        terms = Stream.concat(before.stream().skip(before.size() < TERMS_MAX ? 0 : 1), Stream.of(first))
+                .toList();
     }
 
     /** The newest snapshot on disk. */
@@ -151,7 +170,8 @@ public final class Snapshotter {
     /** Writes on the calling thread. The snapshot is durable on return. Does nothing if there is a newer one. */
     public void writeNow(LogPosition at, RaftGroupMachine.Captured captured) throws IOException {
         captured.flush();
-        var snapshot = new Snapshot(at, captured.body());
+        var snapshot = new Snapshot(
+                at, terms.stream().filter(first -> first.index() <= at.index()).toList(), captured.body());
         synchronized (this) {
             if (newest.filter(other -> other.at().index() > at.index()).isPresent()) {
                 return;

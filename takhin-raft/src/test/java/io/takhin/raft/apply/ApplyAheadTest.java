@@ -38,7 +38,7 @@ class ApplyAheadTest {
                 });
         var snapshotter = new Snapshotter("test", new SnapshotDirectory(directory), Runnable::run, () -> {});
         var state = new AppliedState(machine, snapshotter, new AppliedState.Limits(1, 1), () -> 0);
-        assertThrows(IOException.class, () -> state.install(query -> query));
+        assertThrows(IOException.class, () -> state.install(query -> query, _ -> {}));
 
         // When: its own log has no further entry
         state.applyAhead(new AppliedHistory(state, snapshotter, new EmptyLog(), List.of()), -1);
@@ -71,7 +71,7 @@ class ApplyAheadTest {
         // Then
         assertEquals(Optional.empty(), reply);
         assertFalse(passed);
-        assertThrows(IOException.class, () -> state.install(query -> query));
+        assertThrows(IOException.class, () -> state.install(query -> query, _ -> {}));
         assertEquals(List.of("newestSnapshot"), calls);
         assertEquals(LogPosition.START, state.last());
     }

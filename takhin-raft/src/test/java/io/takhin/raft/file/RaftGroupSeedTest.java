@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
 import io.takhin.raft.group.RaftSettings;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,11 @@ class RaftGroupSeedTest {
                         .toList());
         assertEquals(entries, entries(other));
         assertArrayEquals(
-                entries.getFirst().toByteArray(), Files.readAllBytes(RaftFiles.configuration(one.resolve("current"))));
+                entries.getFirst().toByteArray(),
+                RaftMeta.read(one.resolve("current"))
+                        .configurationEntry()
+                        .orElseThrow()
+                        .toByteArray());
     }
 
     @Test

@@ -48,7 +48,7 @@ class AppendReplyHandlerTest {
                     .build();
 
             // When
-            handler.handle(new InFlightRequests.Sent(1, -1, Timestamp.currentTime()), reply);
+            handler.handle(new InFlightRequests.Sent(1, -1, -1, Timestamp.currentTime()), reply);
 
             // Then
             assertEquals(List.of("updateLastRpcResponseTime"), updates);

@@ -23,7 +23,7 @@ class InFlightRequestsTest {
         inFlight.failed(third, Optional.empty());
 
         // Then
-        assertEquals(Optional.of(new InFlightRequests.Failure(11, Optional.empty())), inFlight.failure());
+        assertEquals(Optional.of(new InFlightRequests.Failure(11, Optional.empty(), false)), inFlight.failure());
     }
 
     @Test
@@ -37,7 +37,7 @@ class InFlightRequestsTest {
         inFlight.failed(second, Optional.empty());
 
         // Then
-        assertEquals(Optional.of(new InFlightRequests.Failure(10, Optional.of(4L))), inFlight.failure());
+        assertEquals(Optional.of(new InFlightRequests.Failure(10, Optional.of(4L), false)), inFlight.failure());
         inFlight.clear();
         assertTrue(inFlight.failure().isEmpty());
         assertTrue(inFlight.isEmpty());
@@ -59,7 +59,7 @@ class InFlightRequestsTest {
     @Test
     void takesNextIndexFromAHeartbeatOnlyWhileNoEntriesAreInFlight() {
         // Given
-        var heartbeat = new InFlightRequests.Sent(7, -1, Timestamp.currentTime());
+        var heartbeat = new InFlightRequests.Sent(7, -1, -1, Timestamp.currentTime());
 
         // When, then: lost heartbeats say nothing about entries
         inFlight.failed(heartbeat, Optional.empty());
@@ -77,7 +77,7 @@ class InFlightRequestsTest {
     }
 
     private InFlightRequests.Sent add(long call, long index) {
-        var sent = new InFlightRequests.Sent(call, index, Timestamp.currentTime());
+        var sent = new InFlightRequests.Sent(call, index, -1, Timestamp.currentTime());
         inFlight.add(sent);
         return sent;
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,7 +42,8 @@ final class PeerFixture {
     private PeerFixture() {}
 
     static PeerIdentity member(int id) {
-        return new PeerIdentity("dGFraGluLXRlc3QtY2x1cw", id, "first", 0, "start", "127.0.0.1:1", Map.of(), null);
+        return new PeerIdentity(
+                "dGFraGluLXRlc3QtY2x1cw", id, "first", 0, "start", "127.0.0.1:1", Map.of(), null, List.of());
     }
 
     /** A port that serves what the gate admits. */

@@ -38,7 +38,7 @@ class SnapshotDirectoryTest {
             // When
             snapshots.write(snapshot(4, BYTES));
             snapshots.write(snapshot(5, BYTES - 10_000));
-            var tooLarge = snapshot(6, BYTES + 10_000);
+            var tooLarge = snapshot(6, BYTES + 30_000);
             assertThrows(IOException.class, () -> snapshots.write(tooLarge));
             var newest = snapshots.newest().orElseThrow();
             disks.empty();

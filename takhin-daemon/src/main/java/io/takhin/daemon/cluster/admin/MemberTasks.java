@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
 import io.takhin.daemon.cluster.membership.ChangeDriver;
@@ -66,6 +67,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     private final RaftGroups groups;
     private final PeerRegistry registry;
     private final OwnStatus own;
+    private final LostEntries lostEntries;
     private final MemberMonitor monitor;
     private final DataGroupLocations locations;
     private final MemberDriver mover;
@@ -98,7 +100,9 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.metadata = new MetadataClient(groups.metadata());
         var clock = ports.clock();
         this.lag = new FollowerLag(groups);
-        this.own = new OwnStatus(options, ports, groups, registry, lag, this::condition, () -> placed.get());
+        this.lostEntries = new LostEntries(groups, peers, options.directory());
+        this.own =
+                new OwnStatus(options, ports, groups, registry, lag, lostEntries, this::condition, () -> placed.get());
         this.removal = new RemovalDetector(groups.metadata(), options, ports.faults()::removed);
         this.monitor =
                 new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
@@ -124,6 +128,11 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** Tracks which members are reachable. */
     public MemberMonitor monitor() {
         return monitor;
+    }
+
+    /** The Raft groups that lack entries. */
+    public LostEntries lostEntries() {
+        return lostEntries;
     }
 
     /** Where the data groups are. */
@@ -177,6 +186,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         });
         schedule.onChange("move data groups", mover::run);
         schedule.every(Duration.ofMillis(500), "poll members", this::pollMembers);
+        schedule.every(Duration.ofMillis(500), "look for lost Raft entries", lostEntries::run);
         schedule.every(Duration.ofSeconds(5), "format the cluster", formatter::formatAgain);
         // These decide by how long nodes have been up or away, and by sizes.
         schedule.every(Duration.ofMillis(250), "balance leaders", balancer::balance);

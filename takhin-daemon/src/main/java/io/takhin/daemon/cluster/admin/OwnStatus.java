@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.FollowerLag;
 import io.takhin.daemon.cluster.membership.NodeStatus;
@@ -26,6 +27,7 @@ record OwnStatus(
         RaftGroups groups,
         PeerRegistry registry,
         FollowerLag lag,
+        LostEntries lostEntries,
         Supplier<NodeCondition> condition,
         Supplier<Map<String, Long>> placed) {
 
@@ -44,7 +46,7 @@ record OwnStatus(
                 ports.version(),
                 NodeStatus.PROTOCOL,
                 registry.self().start(),
-                condition.get(),
+                condition.get().with(lostEntries.problems()),
                 groups.committed(),
                 options.clusterId(),
                 configuration(),
@@ -62,7 +64,8 @@ record OwnStatus(
                 leaderless.isEmpty() ? null : leaderless,
                 offline.isEmpty() ? null : offline,
                 registry.identity().recoveredAt(),
-                groups.producers().usedPercent());
+                groups.producers().usedPercent(),
+                lostEntries.blocked());
     }
 
     /** The members that this node knows. */

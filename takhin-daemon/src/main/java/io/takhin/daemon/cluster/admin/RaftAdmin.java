@@ -86,7 +86,8 @@ public final class RaftAdmin implements ClusterAdmin {
         this.leaders = new LeaderRequests(groups, locations, monitor, metadata, emptying, clock);
         this.balance =
                 new BalanceRequests(tasks.placement, metadata, options.tuning().copiedBytesPerSecond());
-        this.recovery = new DataGroupRecovery(groups, monitor, metadata, tasks.placement, ids, peers, clock);
+        this.recovery = new DataGroupRecovery(
+                groups, monitor, metadata, tasks.placement, ids, peers, clock, tasks.lostEntries());
         this.salvage = new PartitionSalvage(options.nodeId(), ids, metadata, locations, peers);
         this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status);
         this.verification =

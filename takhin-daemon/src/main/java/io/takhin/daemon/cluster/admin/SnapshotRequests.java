@@ -32,7 +32,7 @@ record SnapshotRequests(RaftGroups groups, DataGroupLocations locations, Peers p
 
     private record Pending(LocatedRaftGroup group, RaftMember peer, CompletableFuture<SnapshotProgress> answer) {}
 
-    /** Makes the nodes write a snapshot; failures are part of the reply. */
+    /** Makes the nodes write a snapshot and delete their Raft logs before it; failures are part of the reply. */
     SnapshotCreate.Reply take(SnapshotCreate.Request request, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         var pending = new ArrayList<Pending>();
@@ -77,6 +77,7 @@ record SnapshotRequests(RaftGroups groups, DataGroupLocations locations, Peers p
                     return taken(pending, before, now.index(), now.problem());
                 }
             }
+            var _ = await(peers.query(pending.group.id(), pending.peer, new ReplicaQuery.ReleaseLog()), deadline);
             return taken(pending, before, now.index(), "");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -99,7 +100,7 @@ record SnapshotRequests(RaftGroups groups, DataGroupLocations locations, Peers p
                 .thenApply(bytes -> RecordJson.read(bytes, SnapshotProgress.class, RecordJson.Unknown.IGNORE));
     }
 
-    private static SnapshotProgress await(CompletableFuture<SnapshotProgress> answer, long deadline)
+    private static <T> T await(CompletableFuture<T> answer, long deadline)
             throws InterruptedException, ExecutionException, TimeoutException {
         return answer.get(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
     }

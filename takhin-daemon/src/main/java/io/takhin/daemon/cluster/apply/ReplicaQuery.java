@@ -5,6 +5,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.raft.loss.LogReport;
 import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerMessage;
 import java.io.IOException;
@@ -48,6 +49,8 @@ public sealed interface ReplicaQuery {
                     TakeSnapshot _,
                     OnPartition _,
                     InspectLog _,
+                    ReportLog _,
+                    ReleaseLog _,
                     Elected _,
                     TopicSizes _ -> false;
         };
@@ -63,7 +66,10 @@ public sealed interface ReplicaQuery {
     /** Requests the newest snapshot on disk: term, index and body. */
     record NewestSnapshot() implements ReplicaQuery {}
 
-    /** Requests a part of the body of the newest snapshot, after it was cut off, see {@link SnapshotTransfer}. */
+    /**
+     * Requests a part of the newest snapshot by its position after the header, after it was cut off, see
+     * {@link SnapshotTransfer}.
+     */
     record SnapshotPart(int position) implements ReplicaQuery {}
 
     /** Requests a part of the batch that contains an offset, after it was cut off, see {@link LargeBatch}. */
@@ -149,6 +155,12 @@ public sealed interface ReplicaQuery {
      */
     record TakeSnapshot(long index) implements ReplicaQuery {}
 
+    /** Makes the replica delete its Raft log before its newest snapshot. The answer is empty. */
+    record ReleaseLog() implements ReplicaQuery {}
+
+    /** Requests a {@link LogReport}. */
+    record ReportLog() implements ReplicaQuery {}
+
     /**
      * Progress of a replica.
      *
@@ -171,8 +183,9 @@ public sealed interface ReplicaQuery {
      * @param index the index of that entry
      * @param voters the voters that an election needs according to its newest configuration
      * @param complete whether the node has all records that it has applied
+     * @param blocked whether it can't help to elect a leader, because entries may be lost
      */
-    record LogEnd(long term, long index, List<Integer> voters, boolean complete) {}
+    record LogEnd(long term, long index, List<Integer> voters, boolean complete, boolean blocked) {}
 
     /** Announces that a node has become the leader of a data group, so that the receiver polls its status at once. */
     record Elected(int nodeId) implements ReplicaQuery {}

@@ -20,11 +20,11 @@ public final class SnapshotTransfer {
         return bytes.length <= LargeBatch.MESSAGE_BYTES_MAX ? bytes : Arrays.copyOf(bytes, LargeBatch.PART_BYTES);
     }
 
-    /** The answer to {@link ReplicaQuery.SnapshotPart}; empty if the body ends before that position. */
+    /** The answer to {@link ReplicaQuery.SnapshotPart}; empty if the snapshot ends before that position. */
     public static byte[] part(Snapshot snapshot, int position) {
-        var body = snapshot.body();
-        int from = Math.clamp(position, 0, body.length);
-        return Arrays.copyOfRange(body, from, from + Math.min(LargeBatch.PART_BYTES, body.length - from));
+        var bytes = snapshot.toBytes();
+        int from = Math.clamp((long) Snapshot.HEADER_BYTES + position, 0, bytes.length);
+        return Arrays.copyOfRange(bytes, from, from + Math.min(LargeBatch.PART_BYTES, bytes.length - from));
     }
 
     /**

@@ -11,20 +11,24 @@ import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.node.RaftGroupStore;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.file.NodeVolumes;
+import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.raft.apply.AppliedState;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupStateMachine;
 import io.takhin.raft.file.RaftFiles;
+import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -39,6 +43,8 @@ public final class RaftGroupReplicas {
     private final Replicas replicas;
     private final Signals signals;
     private final Path metadataLog;
+    private final RaftGroupStore store;
+    private final FaultHandler faults;
 
     /** Creates the replicas without state; {@link #restore} loads it. */
     public RaftGroupReplicas(
@@ -47,6 +53,8 @@ public final class RaftGroupReplicas {
             RaftGroupIds ids,
             NodeEnvironment environment,
             RaftGroupEvents events) {
+        this.store = environment.store(ids);
+        this.faults = ports.faults();
         this.signals = new Signals(environment.time());
         this.replicas = new Replicas(
                 ports.logs(),
@@ -110,7 +118,7 @@ public final class RaftGroupReplicas {
 
     /** Restores logs and metadata from the newest snapshots. Ratis replays the entries after them. */
     public void restore(LogStore.Progress progress) throws IOException {
-        var found = metadata.snapshotter().open();
+        var found = recover(metadata);
         if (found.isPresent()) {
             metadata.machine().resume(found.get());
         } else {
@@ -119,9 +127,7 @@ public final class RaftGroupReplicas {
         var later = LaterCommands.read(metadata.machine().newest(), metadataLog);
         var snapshots = new LinkedHashMap<DataGroup, DataSnapshot>();
         for (var group : data) {
-            group.snapshotter()
-                    .open()
-                    .ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
+            recover(group).ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
         }
         replicas.expect(DeletedTopics.of(metadata.machine().newest(), later));
         var images = new LinkedHashMap<DataGroup, DataGroupImage>();
@@ -131,6 +137,13 @@ public final class RaftGroupReplicas {
                 snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
                 progress);
         images.forEach(DataGroup::load);
+    }
+
+    private Optional<Snapshot> recover(RaftGroupReplica<?> group) throws IOException {
+        var snapshot = group.snapshotter().open();
+        store.recover(group.states().id(), snapshot)
+                .forEach(damage -> faults.raftFileDamaged(group.states().name(), damage));
+        return snapshot;
     }
 
     RaftGroupReplica<MetadataGroup> metadata() {

@@ -15,6 +15,7 @@ import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
+import io.takhin.raft.loss.LogIntegrity;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -227,6 +228,14 @@ public final class RaftGroups {
         return data.values().stream()
                 .filter(group -> group.isOpen() && group.leader().isEmpty())
                 .collect(Collectors.toUnmodifiableMap(RaftReplica::name, DataGroupMember::electingVoters));
+    }
+
+    /** The names of the groups whose logs may lack entries that this node has acknowledged. */
+    public List<String> inDoubt() {
+        return all().filter(
+                        group -> group.integrity().flatMap(LogIntegrity::doubt).isPresent())
+                .map(RaftReplica::name)
+                .toList();
     }
 
     private Map<String, Long> each(ToLongFunction<RaftReplica> index) {

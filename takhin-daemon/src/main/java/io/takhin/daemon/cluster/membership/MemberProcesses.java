@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Remembers which process each member is, and how much of each Raft log its disk is known to have. That detects two
  * ways of breaking Raft's assumptions. A second process with the identity of a running member runs on a copy of its
  * data directory. A member whose logs end before what it is known to have runs on an older disk image. Both are
- * refused. Thread-safe.
+ * refused, unless the member has noticed the loss itself. Thread-safe.
  */
 final class MemberProcesses {
 
@@ -95,14 +95,16 @@ final class MemberProcesses {
                 refusal.set("node " + peer.nodeId() + " is starting: " + STARTING);
                 return known;
             }
-            var lost = lost(known.committed, peer.lastEntries());
+            var had = new HashMap<>(known.committed);
+            peer.inDoubt().forEach(had::remove);
+            var lost = lost(had, peer.lastEntries());
             if (lost.isPresent()) {
                 refusal.set("node " + peer.nodeId() + " at " + peer.address() + " returned with an older disk: it has "
                         + lost.get() + "; put its disk back, or run takhin remove-server " + peer.nodeId()
                         + ", which checks that the other nodes have everything, and add it again");
                 return known;
             }
-            return processOf(peer, known.committed);
+            return processOf(peer, had);
         });
         return Objects.requireNonNullElse(refusal.get(), "");
     }

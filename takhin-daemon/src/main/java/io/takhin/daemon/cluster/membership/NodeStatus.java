@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param recoveredAt the last entry of the metadata log that the last forced recovery kept; null if the node had no
  *     part in one
  * @param producerPercent how much of its memory for producers is used
+ * @param blocked the Raft groups in which it can't help to elect a leader, because entries may be lost
  */
 public record NodeStatus(
         int nodeId,
@@ -71,7 +72,8 @@ public record NodeStatus(
         @Nullable Map<String, Voters> leaderless,
         @Nullable List<PartitionId> offline,
         @Nullable LogPosition recoveredAt,
-        int producerPercent) {
+        int producerPercent,
+        List<String> blocked) {
     /**
      * Maximum number of offline replicas in a status. With more, all replicas of their data groups count as offline.
      */
@@ -104,7 +106,8 @@ public record NodeStatus(
                 null,
                 null,
                 null,
-                0);
+                0,
+                List.of());
     }
 
     /** The feature levels that a release supports. */

@@ -66,6 +66,7 @@ public final class PeerRegistry implements PeerGate {
     private volatile String address;
     private volatile boolean canLead;
     private volatile Supplier<Map<String, Long>> lastEntries = Map::of;
+    private volatile Supplier<List<String>> inDoubt = List::of;
     private volatile BooleanSupplier incomplete = () -> false;
 
     /** The registry of the node that owns a directory. */
@@ -80,10 +81,14 @@ public final class PeerRegistry implements PeerGate {
     }
 
     /**
-     * Sets the sources of what this node reports to its peers: its last log entries, and whether its partitions lack
-     * records. Before this call it reports no entries.
+     * Sets the sources of what this node reports to its peers: its last log entries, the logs that are in doubt, and
+     * whether its partitions lack records. Before this call it reports no entries.
      */
-    public void logs(Supplier<Map<String, Long>> newLastEntries, BooleanSupplier newIncomplete) {
+    public void logs(
+            Supplier<Map<String, Long>> newLastEntries,
+            Supplier<List<String>> newInDoubt,
+            BooleanSupplier newIncomplete) {
+        inDoubt = newInDoubt;
         lastEntries = newLastEntries;
         incomplete = newIncomplete;
     }
@@ -132,6 +137,9 @@ public final class PeerRegistry implements PeerGate {
 
     @Override
     public PeerIdentity self() {
+        var last = lastEntries.get();
+        // Known once the logs are open.
+        var doubts = inDoubt.get();
         return new PeerIdentity(
                 identity.clusterId(),
                 identity.nodeId(),
@@ -139,8 +147,9 @@ public final class PeerRegistry implements PeerGate {
                 identity.joinedIndex(),
                 start,
                 address,
-                lastEntries.get(),
-                incomplete.getAsBoolean() ? true : null);
+                last,
+                incomplete.getAsBoolean() ? true : null,
+                doubts);
     }
 
     @Override

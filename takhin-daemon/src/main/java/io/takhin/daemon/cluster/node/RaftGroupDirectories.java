@@ -7,15 +7,22 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
 import io.takhin.daemon.file.NodeVolumes;
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
+import io.takhin.raft.file.RaftFiles;
 import io.takhin.raft.file.RaftGroupSeed;
+import io.takhin.raft.file.RaftLogRecovery;
+import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The Raft groups in a node's directory. After the first start all of them must exist. */
 public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implements RaftGroupStore {
@@ -64,6 +71,20 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
                                     + ": entries that this node acknowledged may be lost, so it must not vote")
                     .withHint("put " + directory + " back; if it is lost: " + NodeFiles.nextStep(options.directory())));
         }
+    }
+
+    @Override
+    public List<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException {
+        if (!Files.exists(directory().resolve(group.toString()))) {
+            // It is created later, or reported as missing.
+            return List.of();
+        }
+        var snapshots = snapshotDirectory(ids.name(group));
+        var damage = RaftLogRecovery.run(
+                RaftFiles.log(directory(), group), snapshot.map(Snapshot::at).orElse(LogPosition.START), snapshots);
+        var copy = snapshot.flatMap(new SnapshotDirectory(snapshots)::repair);
+        return Stream.concat(copy.stream().map(file -> file + " is damaged"), damage.stream())
+                .toList();
     }
 
     @Override

@@ -2,8 +2,12 @@ package io.takhin.daemon.cluster.node;
 
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.DataGroupSeed;
+import io.takhin.raft.file.RaftLogRecovery;
+import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -33,6 +37,14 @@ public interface RaftGroupStore {
 
     /** Records that all groups exist, so that a missing one is an error from now on. */
     void markFormed() throws IOException;
+
+    /**
+     * Prepares the files of a Raft group for its start, see {@link RaftLogRecovery}; returns the damage that was found,
+     * for users.
+     *
+     * @param snapshot its newest intact snapshot
+     */
+    List<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException;
 
     /** The snapshots of a Raft group. */
     SnapshotStore snapshots(UUID group);

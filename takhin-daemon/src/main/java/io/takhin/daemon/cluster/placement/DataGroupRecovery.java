@@ -10,6 +10,7 @@ import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery.LogEnd;
 import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.MetadataLease;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
@@ -43,7 +44,8 @@ public record DataGroupRecovery(
         PlacementDriver driver,
         RaftGroupIds ids,
         Peers peers,
-        InstantSource clock) {
+        InstantSource clock,
+        LostEntries lostEntries) {
 
     private static final long HANDOVER_STEP_NANOS = 5_000_000_000L;
 
@@ -196,8 +198,8 @@ public record DataGroupRecovery(
             var answer = HandoverRequests.get(
                     peers.time(), peers.query(ids.data(group), member, new ReplicaQuery.InspectLog(false)));
             var end = RecordJson.read(answer, LogEnd.class, RecordJson.Unknown.IGNORE);
-            return Optional.of(
-                    new SurvivingLogs.Log(member.id(), end.term(), end.index(), end.voters(), end.complete()));
+            return Optional.of(new SurvivingLogs.Log(
+                    member.id(), end.term(), end.index(), end.voters(), end.complete(), end.blocked()));
         } catch (IOException e) {
             // The node has no replica, or has a new directory and waits to be admitted.
             if (e.getCause() instanceof ExecutionException failed
@@ -227,8 +229,12 @@ public record DataGroupRecovery(
         }
         var end = group.states().logEnd();
         var voters = group.electingVoters().nodes();
-        return RecordJson.toBytes(
-                new LogEnd(end.term(), end.index(), voters, group.machine().isComplete()));
+        return RecordJson.toBytes(new LogEnd(
+                end.term(),
+                end.index(),
+                voters,
+                group.machine().isComplete(),
+                lostEntries.blocked().contains(group.name())));
     }
 
     private void awaitComplete(int group, long deadline) {

@@ -20,8 +20,9 @@ public record SurvivingLogs(List<Log> logs) {
      * @param index the index of its last entry, negative if it has none
      * @param voters the nodes of which it needs a majority; empty for a replica that has never been added
      * @param complete whether the node has all records that it has applied
+     * @param blocked whether it can't help to elect a leader, because entries may be lost
      */
-    public record Log(int node, long term, long index, List<Integer> voters, boolean complete) {}
+    public record Log(int node, long term, long index, List<Integer> voters, boolean complete, boolean blocked) {}
 
     /** Copies the list. */
     public SurvivingLogs {
@@ -38,9 +39,14 @@ public record SurvivingLogs(List<Log> logs) {
         return best().map(Log::voters).orElse(List.of());
     }
 
-    /** The number of those voters that have a replica. A node that is reachable but has none can't vote. */
+    /**
+     * The number of those voters that have a replica which is not blocked. A node that is reachable but has none can't
+     * vote.
+     */
     public long present() {
-        return replicas().filter(log -> voters().contains(log.node)).count();
+        return replicas()
+                .filter(log -> voters().contains(log.node) && !log.blocked)
+                .count();
     }
 
     private Stream<Log> replicas() {

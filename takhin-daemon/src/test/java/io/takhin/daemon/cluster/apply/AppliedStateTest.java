@@ -104,7 +104,7 @@ class AppliedStateTest {
         follower.full = true;
         assertThrows(
                 IOException.class,
-                () -> follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes()));
+                () -> follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes(), _ -> {}));
 
         // When the log continues with entries that the copy has, and one that it lacks
         for (long index = 1; index < 6; index++) {
@@ -117,7 +117,7 @@ class AppliedStateTest {
 
         // When
         follower.full = false;
-        var copied = follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes());
+        var copied = follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes(), _ -> {});
 
         // Then
         assertEquals(5, copied.index());
@@ -133,7 +133,7 @@ class AppliedStateTest {
         follower.state.snapshot();
 
         // When
-        follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes());
+        follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes(), _ -> {});
         follower.background.remove().run();
 
         // Then
@@ -152,7 +152,7 @@ class AppliedStateTest {
                 .join();
 
         // When
-        var copied = follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes());
+        var copied = follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes(), _ -> {});
 
         // Then
         assertEquals(4, copied.index());
@@ -165,7 +165,7 @@ class AppliedStateTest {
         var leader = leader(5);
         var follower = new Node();
         follower.apply(0);
-        follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes());
+        follower.state.install(_ -> leader.onDisk.orElseThrow().toBytes(), _ -> {});
         for (long index = 5; index < 7; index++) {
             leader.apply(index);
             follower.apply(index);

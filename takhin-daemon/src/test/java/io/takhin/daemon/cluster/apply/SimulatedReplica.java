@@ -177,12 +177,14 @@ final class SimulatedReplica implements RaftGroupMachine.History {
             var leader = node.cluster().source(node.id(), raft.leader(), name);
             installing = true;
             try {
-                copied = state.install(query -> {
-                            var answer = leader.query(query);
-                            // All requests but the first are sent under the lock.
-                            locked = true;
-                            return answer;
-                        })
+                copied = state.install(
+                                query -> {
+                                    var answer = leader.query(query);
+                                    // All requests but the first are sent under the lock.
+                                    locked = true;
+                                    return answer;
+                                },
+                                _ -> {})
                         .index();
                 check(copied);
             } finally {

@@ -51,7 +51,8 @@ class FormerMembersTest {
                 null,
                 null,
                 null,
-                0);
+                0,
+                List.of());
     }
 
     /** Lets a minute pass in which these members answer. */

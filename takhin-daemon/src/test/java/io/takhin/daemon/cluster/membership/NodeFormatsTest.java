@@ -38,7 +38,7 @@ class NodeFormatsTest {
             new NodeIdentity(3, "c", 2, List.of("1@a:1", "3@b:1"), "i", NodeIdentity.Stage.FORMED, 1, null, 5, 1),
             new KnownIncarnations.Content(Map.of("1", "i"), Map.of("1", 5L), false),
             new RemovedMark(3, "c", 9, true, false),
-            new PeerIdentity("c", 3, "i", 5, "s", "b:1", Map.of("data-0", 7L), null),
+            new PeerIdentity("c", 3, "i", 5, "s", "b:1", Map.of("data-0", 7L), null, List.of()),
             new NodeStatus(
                     3,
                     "b:2",
@@ -64,7 +64,8 @@ class NodeFormatsTest {
                     null,
                     null,
                     null,
-                    7),
+                    7,
+                    List.of()),
             new ReplicaQuery.NewestSnapshot(),
             new ReplicaQuery.Records(TOPIC, 1, 5, 6),
             new ReplicaQuery.StartOffset(TOPIC, 1),

@@ -43,7 +43,7 @@ class PeerRegistryTest {
     }
 
     private static PeerIdentity node(int id, String incarnation, String start, String address) {
-        return new PeerIdentity(CLUSTER, id, incarnation, 0, start, address, Map.of("data-0", 100L), null);
+        return new PeerIdentity(CLUSTER, id, incarnation, 0, start, address, Map.of("data-0", 100L), null, List.of());
     }
 
     private static PeerIdentity node2(String start) {
@@ -64,7 +64,7 @@ class PeerRegistryTest {
     @Test
     void refusesAnotherClusterAndTellsTheWayOut() {
         // When: a node starts with an old disk
-        var refusal = check(new PeerIdentity("other", 2, "second", 0, "a", "db2:7000", Map.of(), null));
+        var refusal = check(new PeerIdentity("other", 2, "second", 0, "a", "db2:7000", Map.of(), null, List.of()));
 
         // Then
         assertTrue(refusal.contains("belongs to cluster other"), refusal);
@@ -113,7 +113,7 @@ class PeerRegistryTest {
         registry.statusReceived(status(node2("a"), 100));
 
         // When: it was started again, and answers before its logs are open
-        var refusal = check(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of(), null));
+        var refusal = check(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of(), null, List.of()));
 
         // Then
         assertTrue(refusal.contains("is starting"), refusal);
@@ -127,7 +127,8 @@ class PeerRegistryTest {
         registry.statusReceived(status(node2("a"), 100));
 
         // When
-        var refusal = check(new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of("metadata", 7L), null));
+        var refusal = check(
+                new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of("metadata", 7L), null, List.of()));
 
         // Then
         assertEquals("", refusal);
@@ -145,7 +146,7 @@ class PeerRegistryTest {
         // Then
         assertTrue(refusal.contains("does not know"), refusal);
         assertFalse(check(node(2, "unknown", "b", "db2:7000")).isEmpty(), "it is remembered");
-        var added = new PeerIdentity(CLUSTER, 2, "added", 17, "c", "db2:7000", Map.of(), null);
+        var added = new PeerIdentity(CLUSTER, 2, "added", 17, "c", "db2:7000", Map.of(), null, List.of());
         assertEquals("", check(added));
         assertFalse(check(node2("d")).isEmpty(), "the one before it");
     }
@@ -223,6 +224,7 @@ class PeerRegistryTest {
                 null,
                 null,
                 null,
-                0);
+                0,
+                List.of());
     }
 }

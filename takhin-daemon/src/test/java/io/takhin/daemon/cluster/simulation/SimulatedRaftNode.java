@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -215,6 +216,11 @@ final class SimulatedRaftNode implements RaftNode, RaftGroupStore {
         loop().check(
                         opened.stream().allMatch(machine.raftLogs()::containsKey),
                         () -> "node " + nodeId() + " lacks a Raft log");
+    }
+
+    @Override
+    public List<String> recover(UUID group, Optional<Snapshot> snapshot) {
+        return List.of();
     }
 
     @Override

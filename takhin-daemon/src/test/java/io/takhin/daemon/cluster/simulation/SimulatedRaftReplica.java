@@ -9,6 +9,7 @@ import io.takhin.raft.group.RaftMembers;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
 import io.takhin.raft.group.Submitted;
+import io.takhin.raft.loss.LogIntegrity;
 import io.takhin.raft.peer.PeerNotReadyException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -230,6 +231,18 @@ record SimulatedRaftReplica(RaftProtocol raft) implements RaftReplica, ReplicaMa
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public Optional<LogIntegrity> integrity() {
+        // A simulated log loses no entries.
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<?> releaseLog() {
+        purgeLog();
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SurvivingLogsTest {
     private static Log log(int node, long index, Integer... voters) {
-        return new Log(node, index < 0 ? 0 : 2, index, List.of(voters), true);
+        return new Log(node, index < 0 ? 0 : 2, index, List.of(voters), true, false);
     }
 
     private static SurvivingLogs of(Log... logs) {
@@ -45,7 +45,7 @@ class SurvivingLogsTest {
 
     @Test
     void aReplicaWithAnOfflinePartitionIsChosenOnlyIfItsLogIsLonger() {
-        var incomplete = new Log(1, 2, 9, List.of(1, 2, 3, 4, 5), false);
+        var incomplete = new Log(1, 2, 9, List.of(1, 2, 3, 4, 5), false, false);
 
         assertEquals(
                 1, of(incomplete, log(2, 8, 1, 2, 3, 4, 5)).best().orElseThrow().node());

@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LeaderState.StepDownReason;
+import org.apache.ratis.server.raftlog.segmented.LogGuard;
 import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
@@ -188,7 +189,7 @@ final class FollowerState extends Daemon {
                 if (!hasLostLeader(timeout)) {
                     return;
                 }
-                if (!isSilentFor(timeout) || !isVoter()) {
+                if (!isSilentFor(timeout) || !isVoter() || !LogGuard.of(server).mayCampaign()) {
                     server.getState().setLeader(null, "election timeout");
                 } else {
                     // Cancels this timer.

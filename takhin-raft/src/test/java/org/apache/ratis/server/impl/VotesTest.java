@@ -34,7 +34,8 @@ class VotesTest {
             server.start();
             var division = (RaftServerImpl) server.getDivision(GROUP);
             await("it leads", () -> division.getInfo().isLeaderReady());
-            var obstacle = directory.resolve(GROUP.getUuid().toString()).resolve("current/raft-meta.tmp/file");
+            var obstacle = directory.resolve(GROUP.getUuid().toString()).resolve("current/raft-meta/file");
+            Files.delete(DurableWrites.directoryOf(obstacle));
             Files.createDirectories(obstacle);
             division.changeToFollowerAndPersistMetadata(division.getState().getCurrentTerm(), false, "test")
                     .join();

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  *       (docs/adr/0020-raft-log-files.md).
  *   <li>It overwrites purged files instead of allocating new ones. A header and salted checksums distinguish new
  *       entries from the old contents ({@link SegmentHeader}).
+ *   <li>Each sync ends with a marker, which shows after a power loss that no later write was completed.
  * </ul>
  *
  * <p>Not thread-safe. Bytes are buffered until {@link #flush} writes and syncs them. After a failed write or sync every
@@ -44,6 +45,9 @@ final class BufferedWriteChannel implements Closeable {
     private final FileChannel channel;
     private final SegmentHeader header;
     private final ByteBuffer buffer;
+    /** End of the entries that have left the buffer, in bytes. */
+    private long position = SegmentHeader.BYTES;
+
     /** End of the synced data, in bytes. */
     private long synced;
     /** End of the blocks that have been written before, in bytes. */
@@ -57,7 +61,7 @@ final class BufferedWriteChannel implements Closeable {
         this.channel = channel;
         this.header = header;
         this.buffer = buffer;
-        this.synced = channel.position();
+        this.synced = position;
         this.written = channel.size();
     }
 
@@ -74,15 +78,20 @@ final class BufferedWriteChannel implements Closeable {
                 FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             if (append) {
-                var log = startWith(file, channel, header(file, channel), buffer);
-                channel.position(channel.size());
-                log.synced = channel.position();
+                var header = header(file, channel);
+                long end = channel.size();
+                var log = startWith(file, channel, header, buffer);
+                log.position = end;
+                log.synced = end;
+                log.drainWithEndMarker();
                 return log;
             }
             if (!reused) {
                 channel.truncate(0);
             }
-            var log = reused ? after(file, channel, created, buffer) : startWith(file, channel, created, buffer);
+            var log = reused
+                    ? new BufferedWriteChannel(file, channel, created, buffer)
+                    : startWith(file, channel, created, buffer);
             DurableWrites.syncDirectory(DurableWrites.directoryOf(path));
             SpareSegments.keep(path);
             return log;
@@ -98,14 +107,7 @@ final class BufferedWriteChannel implements Closeable {
         channel.position(0);
         DurableWrites.writeFully(channel, header.closed(false).bytes());
         channel.force(true);
-        return after(file, channel, header.closed(false), buffer);
-    }
-
-    /** Continues after a header that is already on disk. */
-    private static BufferedWriteChannel after(File file, FileChannel channel, SegmentHeader header, ByteBuffer buffer)
-            throws IOException {
-        channel.position(SegmentHeader.BYTES);
-        return new BufferedWriteChannel(file, channel, header, buffer);
+        return new BufferedWriteChannel(file, channel, header.closed(false), buffer);
     }
 
     private static SegmentHeader header(File file, FileChannel channel) throws IOException {
@@ -136,7 +138,7 @@ final class BufferedWriteChannel implements Closeable {
 
     private void put(ByteBuffer to, int bytes, CheckedConsumer<ByteBuffer, IOException> write) throws IOException {
         int before = to.position();
-        boolean first = before == 0 && channel.position() == synced;
+        boolean first = before == 0 && position == synced;
         write.accept(to);
         if (to.position() - before != bytes) {
             throw new IllegalStateException("expected an entry of " + bytes + " bytes, but " + (to.position() - before)
@@ -158,14 +160,25 @@ final class BufferedWriteChannel implements Closeable {
 
     /** Writes the buffer and syncs the file. */
     void flush() throws IOException {
-        drain();
-        long end = channel.position();
-        if (end > synced) {
-            if (end > written && end - synced <= SMALL_BYTES) {
+        if (position + buffer.position() > synced) {
+            drainWithEndMarker();
+            long end = position + Long.BYTES;
+            if (end > written && position - synced <= SMALL_BYTES) {
                 allocateAhead(end);
             }
             attempt(() -> channel.force(false));
-            synced = end;
+            synced = position;
+        }
+    }
+
+    private void drainWithEndMarker() throws IOException {
+        if (header.plain() || buffer.remaining() < Long.BYTES) {
+            drain();
+        }
+        if (!header.plain()) {
+            buffer.putLong(header.endMarker(position + buffer.position()));
+            drain();
+            position -= Long.BYTES;
         }
     }
 
@@ -203,7 +216,7 @@ final class BufferedWriteChannel implements Closeable {
     private void write(ByteBuffer bytes) throws IOException {
         attempt(() -> {
             while (bytes.hasRemaining()) {
-                channel.write(bytes);
+                position += channel.write(bytes, position);
             }
         });
     }
@@ -232,7 +245,7 @@ final class BufferedWriteChannel implements Closeable {
     public void close() throws IOException {
         try (channel) {
             if (channel.isOpen()) {
-                channel.truncate(failure == null ? channel.position() : synced);
+                channel.truncate(failure == null ? position : synced);
                 if (failure == null) {
                     channel.force(true);
                     channel.write(header.closed(true).bytes(), 0);

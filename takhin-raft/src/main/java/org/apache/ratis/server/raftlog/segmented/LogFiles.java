@@ -1,5 +1,7 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.loss.LogMarkFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,26 +28,29 @@ final class LogFiles {
 
     private final RaftStorage storage;
     private final long segmentBytes;
+    private final LogMarkFile marks;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private @Nullable SegmentedRaftLogOutputStream open;
-    private long lastIndex;
+    private LogPosition last = LogPosition.START;
 
-    LogFiles(RaftStorage storage, long segmentBytes) {
+    LogFiles(RaftStorage storage, long segmentBytes, LogMarkFile marks) {
+        this.marks = marks;
         this.storage = storage;
         this.segmentBytes = segmentBytes;
     }
 
-    /** Continues after index {@code last}, in {@code file} if the log had an open file. */
-    void resume(long last, @Nullable File file) throws IOException {
-        lastIndex = last;
+    /** Continues after an entry, in {@code file} if the log had an open file. */
+    void resume(LogPosition end, @Nullable File file) throws IOException {
+        last = end;
         if (file != null) {
             open(file, true);
         }
+        marks.open(end);
     }
 
     /** Index of the last entry written. */
     long lastIndex() {
-        return lastIndex;
+        return last.index();
     }
 
     /** Creates the file whose first entry has index {@code first}. */
@@ -58,16 +63,17 @@ final class LogFiles {
     }
 
     void write(LogEntryProto entry) throws IOException {
-        if (open == null || entry.getIndex() != lastIndex + 1) {
-            throw new IOException("entry " + entry.getIndex() + " does not follow " + lastIndex);
+        if (open == null || entry.getIndex() != last.index() + 1) {
+            throw new IOException("entry " + entry.getIndex() + " does not follow " + last.index());
         }
         open.write(entry);
-        lastIndex = entry.getIndex();
+        last = new LogPosition(entry.getTerm(), entry.getIndex());
     }
 
     void sync() throws IOException {
         if (open != null) {
             open.flush();
+            marks.synced(last);
         }
     }
 
@@ -75,19 +81,20 @@ final class LogFiles {
      * Closes the open file and renames it to its final name, which contains the range of its indexes; deletes it if it
      * has no entries.
      */
-    void closeSegment(long first, long last) throws IOException {
-        close();
+    void closeSegment(long first, long end) throws IOException {
+        closeOpen();
         var file = file(LogSegmentStartEnd.valueOf(first));
-        if (last < first) {
+        if (end < first) {
             Files.delete(file);
         } else {
-            Files.move(file, file(LogSegmentStartEnd.valueOf(first, last)), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(file, file(LogSegmentStartEnd.valueOf(first, end)), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
-    /** Truncates the log: removes the entries from {@code first} on. */
-    void truncate(TruncationSegments segments, long first) throws IOException {
-        close();
+    /** Truncates the log: removes the entries after {@code kept}. */
+    void truncate(TruncationSegments segments, LogPosition kept) throws IOException {
+        marks.truncating(kept);
+        closeOpen();
         delete(List.of(segments.getToDelete()));
         var partial = segments.getToTruncate();
         if (partial != null) {
@@ -95,7 +102,7 @@ final class LogFiles {
             FileUtils.truncateFile(file, partial.getTargetLength());
             Files.move(file.toPath(), partial.getNewFile(storage).toPath(), StandardCopyOption.ATOMIC_MOVE);
         }
-        lastIndex = first - 1;
+        last = kept;
     }
 
     /** Deletes the oldest files of the log. */
@@ -106,17 +113,33 @@ final class LogFiles {
 
     private void delete(List<SegmentedRaftLogCache.SegmentFileInfo> segments) throws IOException {
         for (var segment : segments) {
-            Files.delete(segment.getFile(storage).toPath());
+            Files.deleteIfExists(segment.getFile(storage).toPath());
         }
     }
 
-    /** Continues after index {@code last}: a snapshot covers all entries up to it. */
-    void skipTo(long last) {
-        lastIndex = Math.max(lastIndex, last);
+    /** Continues after a snapshot, unless the log has later entries. */
+    void skipTo(LogPosition snapshot) throws IOException {
+        if (snapshot.index() >= last.index()) {
+            last = snapshot;
+            marks.synced(last);
+        }
     }
 
-    /** Closes the open file, if any. */
+    /** Deletes the purged files that wait to be reused. */
+    void deleteSpares() throws IOException {
+        FileUtils.deleteFully(storage.getStorageDir().getRoot().toPath().resolve(SpareSegments.DIRECTORY));
+    }
+
+    /** Closes the log. */
     void close() throws IOException {
+        try {
+            closeOpen();
+        } finally {
+            marks.close();
+        }
+    }
+
+    private void closeOpen() throws IOException {
         try (var _ = open) {
             open = null;
         }

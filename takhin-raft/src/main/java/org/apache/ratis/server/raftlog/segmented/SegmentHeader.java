@@ -29,6 +29,7 @@ record SegmentHeader(boolean plain, boolean closed, int salt) {
 
     private static final SecureRandom SALTS = new SecureRandom();
     private static final int NAME = 'T' << 24 | 'k' << 16 | 'L' << 8;
+    private static final int END = 'E' << 16 | 'n' << 8 | 'd';
     private static final int OPEN = NAME | 'o';
     private static final int CLOSED = NAME | 'c';
 
@@ -68,5 +69,13 @@ record SegmentHeader(boolean plain, boolean closed, int salt) {
     /** The XOR mask of an entry's checksum; {@code first} if all earlier entries were synced when it was written. */
     int mask(boolean first) {
         return plain || !first ? salt : ~salt;
+    }
+
+    /**
+     * The bytes that follow the last entry of each sync, until the next entry overwrites them. They begin with a length
+     * of 0.
+     */
+    long endMarker(long position) {
+        return (long) END << Integer.SIZE | Integer.toUnsignedLong(salt ^ (int) position);
     }
 }

@@ -1,5 +1,7 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.loss.LogMarkFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -52,9 +55,10 @@ public final class SegmentedRaftLog extends RaftLogBase {
     private final SegmentedRaftLogCache cache;
     private final AwaitToRun eviction;
     private final SegmentedRaftLogWorker writer;
+    private final LogGuard guard;
     private volatile boolean voteUnwritten;
 
-    private SegmentedRaftLog(Builder options) {
+    private SegmentedRaftLog(Builder options) throws IOException {
         super(options.member(), options.snapshotIndex, options.properties());
         this.server = options.server;
         this.stateMachine = Objects.requireNonNull(options.stateMachine);
@@ -65,13 +69,15 @@ public final class SegmentedRaftLog extends RaftLogBase {
         this.metrics = new SegmentedRaftLogMetrics(options.member());
         this.cache = new SegmentedRaftLogCache(options.member(), storage, options.properties(), metrics);
         this.eviction = new AwaitToRun(options.member() + "-cacheEviction", this::evict).start();
+        var marks = new LogMarkFile(storage.getStorageDir().getCurrentDir().toPath());
+        this.guard = new LogGuard(this, server, stateMachine, (RaftStorageImpl) storage, marks);
         this.writer = new SegmentedRaftLogWorker(
                 options.member() + "-log",
                 stateMachine,
                 options.synced,
                 server,
                 cache,
-                new LogFiles(storage, segmentBytesMax));
+                new LogFiles(storage, segmentBytesMax, marks));
     }
 
     @Override
@@ -92,7 +98,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
         }
         var open = cache.getOpenSegment();
         writer.start(
-                Math.max(cache.getEndIndex(), snapshotted),
+                entryAt(Math.max(cache.getEndIndex(), snapshotted)),
                 Math.min(cache.getLastIndexInClosedSegments(), snapshotted),
                 open == null ? null : open.getFile());
     }
@@ -124,7 +130,17 @@ public final class SegmentedRaftLog extends RaftLogBase {
             }
         }
         eviction.signal();
-        return segment.loadCache(position);
+        try {
+            return segment.loadCache(position);
+        } catch (RaftLogIOException e) {
+            // Unless it was purged or truncated meanwhile, the file is damaged. The next start repairs it.
+            if (!Thread.currentThread().isInterrupted()
+                    && isOpened()
+                    && position.getTermIndex().equals(termIndex(index))) {
+                stateMachine.event().notifyLogFailed(e, null);
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -139,6 +155,11 @@ public final class SegmentedRaftLog extends RaftLogBase {
     @Override
     public @Nullable TermIndex getTermIndex(long index) {
         checkLogState();
+        return termIndex(index);
+    }
+
+    @Nullable
+    TermIndex termIndex(long index) {
         try (var _ = readLock()) {
             return cache.getTermIndex(index);
         }
@@ -155,6 +176,19 @@ public final class SegmentedRaftLog extends RaftLogBase {
     @Override
     public @Nullable TermIndex getLastEntryTermIndex() {
         checkLogState();
+        return lastTermIndex();
+    }
+
+    private LogPosition entryAt(long index) {
+        return new LogPosition(guard.positionOf(index).term(), index);
+    }
+
+    LogGuard guard() {
+        return guard;
+    }
+
+    @Nullable
+    TermIndex lastTermIndex() {
         try (var _ = readLock()) {
             return cache.getLastTermIndex();
         }
@@ -204,6 +238,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
             var known = cache.computeTruncateIndices(this::notifyTruncated, entries);
             var futures = new ArrayList<CompletableFuture<Long>>();
             if (known.getTruncateIndex() != INVALID_LOG_INDEX) {
+                guard.requireUncommitted(known.getTruncateIndex());
                 futures.add(truncate(known.getTruncateIndex()));
             }
             entries.subList(known.getArrayIndex(), entries.size()).forEach(entry -> futures.add(appendEntry(entry)));
@@ -211,6 +246,8 @@ public final class SegmentedRaftLog extends RaftLogBase {
                 futures.add(writer.syncAll());
             }
             return futures;
+        } catch (IOException e) {
+            return List.of(CompletableFuture.failedFuture(e));
         }
     }
 
@@ -227,7 +264,9 @@ public final class SegmentedRaftLog extends RaftLogBase {
         checkLogState();
         try (var _ = writeLock()) {
             var files = cache.truncate(index);
-            return files == null ? CompletableFuture.completedFuture(index) : writer.truncate(files, index);
+            return files == null
+                    ? CompletableFuture.completedFuture(index)
+                    : writer.truncate(files, entryAt(index - 1));
         }
     }
 
@@ -240,6 +279,12 @@ public final class SegmentedRaftLog extends RaftLogBase {
         }
     }
 
+    /** Deletes the closed files that end before an entry of the snapshot, keeping none for followers or for reuse. */
+    public CompletableFuture<Long> release(long index) {
+        checkLogState();
+        return purgeTo(index - 1).thenCombine(writer.deleteSpares(), (purged, _) -> purged);
+    }
+
     private CompletableFuture<Long> purgeTo(long index) {
         return purgeImpl(index).whenComplete((purged, _) -> updatePurgeIndex(purged));
     }
@@ -249,7 +294,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
     public CompletableFuture<Long> onSnapshotInstalled(long last) {
         try (var _ = writeLock()) {
             updateSnapshotIndex(last);
-            writer.skipTo(last);
+            writer.skipTo(new LogPosition(guard.snapshot().term(), last));
             var open = cache.getOpenSegment();
             if (open != null && open.hasEntries() && open.getEndIndex() <= last) {
                 writer.closeLogSegment(open);
@@ -294,6 +339,11 @@ public final class SegmentedRaftLog extends RaftLogBase {
 
     @Override
     public void close() throws IOException {
+        try {
+            guard.update();
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("Could not record the commit index");
+        }
         try (var _ = writeLock()) {
             super.close();
             eviction.close();
@@ -390,7 +440,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
         }
 
         /** Creates a log that is not open yet. */
-        public SegmentedRaftLog build() {
+        public SegmentedRaftLog build() throws IOException {
             return new SegmentedRaftLog(this);
         }
     }

@@ -3,6 +3,7 @@ package org.apache.ratis.server.raftlog.segmented;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.util.function.LongPredicate;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -10,8 +11,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces Ratis's class of this name, which reads a log file from its start. Differences from Ratis 3.3.0:
@@ -26,9 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class SegmentedRaftLogReader implements Closeable {
-
-    /** Named after takhin, because the log configuration hides INFO messages of libraries. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.takhin.raft.log");
 
     private final File file;
     private final FileWindow bytes;
@@ -143,18 +139,31 @@ final class SegmentedRaftLogReader implements Closeable {
         if (header.closed() || (header.plain() && !isIncomplete(end)) || isFollowedByLaterEntry(end)) {
             throw new CorruptedFileException(file, "the entry at byte " + position + " is damaged");
         }
-        // Otherwise it is earlier contents of the file.
-        if (header.plain() || looksStarted()) {
-            LOG.atInfo()
-                    .addKeyValue("file", file)
-                    .addKeyValue("entry", next)
-                    .log("Ignored an incomplete entry at the end of the Raft log, which was never acknowledged");
-        }
     }
 
-    private boolean looksStarted() throws IOException {
-        var beginning = bytes.at(position, EntryFrame.PREFIX_BYTES_MAX);
-        return beginning.remaining() < EntryFrame.PREFIX_BYTES_MAX || EntryFrame.index(beginning) == next;
+    /** What follows the last entry, after {@link #readEntry} has returned null. */
+    SegmentScan.End end() throws IOException {
+        if (last >= 0) {
+            return next == last + 1 ? SegmentScan.End.CLOSED : SegmentScan.End.DAMAGED;
+        }
+        var rest = bytes.at(position, Long.BYTES);
+        return rest.remaining() >= Long.BYTES && rest.getLong() == header.endMarker(position)
+                ? SegmentScan.End.MARKED
+                : SegmentScan.End.UNKNOWN;
+    }
+
+    /** The index of the next entry. */
+    long nextIndex() {
+        return next;
+    }
+
+    /** Continues at a later entry, wherever it is; false if it is not intact. */
+    boolean skipTo(long index) throws IOException {
+        long at = find(bytes.size(), found -> found == index, false);
+        if (at >= 0) {
+            seek(index, at);
+        }
+        return at >= 0;
     }
 
     /** Whether the entry at the current position is incomplete: the file ends within it, or only zeros follow. */
@@ -178,29 +187,29 @@ final class SegmentedRaftLogReader implements Closeable {
      * entry counts, because a damaged length may exceed the rest of the file.
      */
     private boolean isFollowedByLaterEntry(long end) throws IOException {
+        // Each entry in between takes at least one byte.
+        return find(end, index -> index > next && index - next < end - position, true) >= 0;
+    }
+
+    /** The position of the first intact entry after the current position that has a wanted index; -1 for none. */
+    private long find(long end, LongPredicate wanted, boolean first) throws IOException {
         for (long at = position; at < end; ) {
             var some = bytes.at(at, 1);
             int count = EntryFrame.bytesBeforeTerm(some);
             at += count;
             if (some.remaining() > count) {
                 for (int length = 1; length <= EntryFrame.LENGTH_BYTES_MAX; length++) {
-                    if (at - length > position && isLater(at - length, end)) {
-                        return true;
+                    long start = at - length;
+                    if (start > position
+                            && wanted.test(EntryFrame.index(bytes.at(start, EntryFrame.PREFIX_BYTES_MAX)))
+                            && isIntact(start, frameBytes(start), first)) {
+                        return start;
                     }
                 }
                 at++;
             }
         }
-        return false;
-    }
-
-    private boolean isLater(long at, long end) throws IOException {
-        long index = EntryFrame.index(bytes.at(at, EntryFrame.PREFIX_BYTES_MAX));
-        // Each entry in between takes at least one byte.
-        if (index <= next || index - next >= end - position) {
-            return false;
-        }
-        return isIntact(at, frameBytes(at), true);
+        return -1;
     }
 
     /** Position after the last byte that is not zero. */

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.takhin.raft.LogPosition;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -64,9 +65,9 @@ final class SegmentedRaftLogWorker {
     }
 
     /** Continues after the entries that were read at start-up. */
-    void start(long lastIndex, long evictable, @Nullable File open) throws IOException {
-        files.resume(lastIndex, open);
-        flushIndex = lastIndex;
+    void start(LogPosition last, long evictable, @Nullable File open) throws IOException {
+        files.resume(last, open);
+        flushIndex = last.index();
         evictableIndex = evictable;
         queue.start();
     }
@@ -116,13 +117,14 @@ final class SegmentedRaftLogWorker {
         return queued(new FileTask(flushIndex, () -> {}));
     }
 
-    CompletableFuture<Long> truncate(TruncationSegments segments, long first) {
+    CompletableFuture<Long> truncate(TruncationSegments segments, LogPosition kept) {
+        long first = kept.index() + 1;
         synchronized (truncations) {
             truncations.add(first);
             publishFlushed(flushIndex);
         }
         return queued(new FileTask(first - 1, () -> {
-            files.truncate(segments, first);
+            files.truncate(segments, kept);
             synchronized (truncations) {
                 truncations.remove();
                 publishFlushed(files.lastIndex());
@@ -138,14 +140,19 @@ final class SegmentedRaftLogWorker {
         }
     }
 
+    CompletableFuture<Long> deleteSpares() {
+        return queued(new FileTask(flushIndex, files::deleteSpares));
+    }
+
     CompletableFuture<Long> purge(TruncationSegments segments) {
         return queued(new FileTask(segments.maxEndIndex(), () -> files.purge(segments)));
     }
 
-    /** Continues after index {@code last}: an installed snapshot covers all entries up to it. */
-    void skipTo(long last) {
+    /** Continues after an installed snapshot. */
+    void skipTo(LogPosition snapshot) {
+        long last = snapshot.index();
         queue.add(new FileTask(last, () -> {
-            files.skipTo(last);
+            files.skipTo(snapshot);
             publishFlushed(files.lastIndex());
             evictableIndex = Math.max(evictableIndex, last);
         }));

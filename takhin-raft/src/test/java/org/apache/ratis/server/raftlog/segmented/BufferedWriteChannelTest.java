@@ -42,9 +42,10 @@ class BufferedWriteChannelTest {
                 log.write(entry);
                 if (i % 7 == 0) {
                     log.flush();
-                    // Then: no zeros at the end
+                    // Then: no zeros after the end marker
                     assertEquals(
                             SegmentFixture.HEADER_BYTES
+                                    + Long.BYTES
                                     + entries.stream()
                                             .mapToLong(SegmentFixture::bytes)
                                             .sum(),

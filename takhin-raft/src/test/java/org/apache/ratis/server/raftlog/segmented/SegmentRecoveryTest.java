@@ -9,12 +9,8 @@ import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +25,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentFixture.Origin;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +33,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Reads logs after a kill, a full disk, a power failure or bit rot. */
 @ParameterizedClass
@@ -47,9 +41,6 @@ class SegmentRecoveryTest {
 
     private static final int ZEROS = 300;
     private static final int SECTOR_BYTES = 512;
-
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.takhin.raft.log");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @Parameter
     private Origin origin;
@@ -62,15 +53,6 @@ class SegmentRecoveryTest {
     @BeforeEach
     void prepare() throws IOException {
         file = Files.createDirectory(directory.resolve("current")).resolve("log_inprogress_7");
-        log.start();
-        logger.addAppender(log);
-        logger.setAdditive(false);
-    }
-
-    @AfterEach
-    void restore() {
-        logger.setAdditive(true);
-        logger.detachAppender(log);
     }
 
     /** Sizes of data for which the length field takes one, two and three bytes. */
@@ -89,7 +71,6 @@ class SegmentRecoveryTest {
             int end = start + bytes(last);
             for (int cut : cuts(start, end)) {
                 // When: the earlier contents follow the cut
-                log.list.clear();
                 if (cut < before.length) {
                     damaged.write(ByteBuffer.wrap(before, cut, end - cut), cut);
                     same &= Arrays.equals(before, cut, end, whole, cut, end);
@@ -101,8 +82,6 @@ class SegmentRecoveryTest {
 
                 // Then
                 assertEquals(same ? with(kept, last) : kept, read(file), "cut after " + (cut - start) + " bytes");
-                assertTrue(log.list.size() <= 1);
-                assertTrue(same || log.list.size() == 1 || cut < start + EntryFrame.PREFIX_BYTES_MAX);
             }
         }
     }

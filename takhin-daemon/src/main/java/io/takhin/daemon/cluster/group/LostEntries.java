@@ -1,0 +1,173 @@
+package io.takhin.daemon.cluster.group;
+
+import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.node.NodeFiles;
+import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.port.NodeCondition.Problem;
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.RaftMember;
+import io.takhin.raft.apply.RaftGroupMachine;
+import io.takhin.raft.group.RaftReplica;
+import io.takhin.raft.loss.LogDoubt;
+import io.takhin.raft.loss.LogIntegrity;
+import io.takhin.raft.loss.LogReport;
+import io.takhin.raft.loss.VotingRule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the doubts of this node's replicas about the ends of their Raft logs, by applying the {@link VotingRule} to
+ * the reports of the other voters. Reports the Raft groups that have to wait, and replicas that contradict their
+ * leader.
+ */
+public final class LostEntries {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LostEntries.class);
+
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The other voters may elect a leader without this node, which takes less than this. */
+    private static final long ELECTION_MS = 4000;
+
+    private final RaftGroups groups;
+    private final Peers peers;
+    private final Path directory;
+
+    /** The voters that the last reports named, since this node may have lost a configuration. {@link #run} owns it. */
+    private Map<String, List<RaftMember>> reportedVoters = Map.of();
+
+    private volatile Map<String, Problem> problems = Map.of();
+
+    /** For the node with this data directory. */
+    public LostEntries(RaftGroups groups, Peers peers, Path directory) {
+        this.groups = groups;
+        this.peers = peers;
+        this.directory = directory;
+    }
+
+    /** The problems that the last run has found. Thread-safe. */
+    public List<Problem> problems() {
+        return List.copyOf(problems.values());
+    }
+
+    /** The names of the Raft groups in which this node can't help to elect a leader. Thread-safe. */
+    public List<String> blocked() {
+        return List.copyOf(problems.keySet());
+    }
+
+    /** To be called periodically, by one thread at a time. Sends requests and blocks only while there is a doubt. */
+    public void run() {
+        var found = new TreeMap<String, Problem>();
+        var requests = new LinkedHashMap<RaftReplica, List<CompletableFuture<byte[]>>>();
+        groups.all()
+                .forEach(group -> group.integrity().ifPresent(log -> {
+                    store(group, log::update);
+                    log.contradicted().ifPresent(entry -> found.put(group.name(), contradiction(group, entry)));
+                    log.doubt().ifPresent(_ -> requests.put(group, request(group)));
+                }));
+        var voters = new HashMap<String, List<RaftMember>>();
+        long deadline = groups.time().nanoTime() + REPORT_TIMEOUT.toNanos();
+        requests.forEach((group, replies) -> group.integrity().ifPresent(log -> {
+            var reports = Stream.concat(
+                            replies.stream().flatMap(reply -> await(reply, deadline).stream()), Stream.of(log.report()))
+                    .toList();
+            voters.put(
+                    group.name(),
+                    reports.stream().flatMap(report -> report.voters().stream()).toList());
+            log.doubt()
+                    .flatMap(doubt -> review(group, log, doubt, reports))
+                    .filter(_ -> group.leaderlessMs() >= ELECTION_MS)
+                    .ifPresent(text -> found.putIfAbsent(group.name(), new Problem("raft-log-incomplete", text)));
+        }));
+        reportedVoters = voters;
+        found.values().stream()
+                .filter(problem -> !problems.containsValue(problem))
+                .forEach(problem ->
+                        LOG.atWarn().addKeyValue("reason", problem.text()).log("A replica can't continue"));
+        problems = found;
+    }
+
+    private List<CompletableFuture<byte[]>> request(RaftReplica group) {
+        var voters = new TreeMap<Integer, RaftMember>();
+        Stream.concat(reportedVoters.getOrDefault(group.name(), List.of()).stream(), group.voters().stream())
+                .forEach(voter -> voters.put(voter.id(), voter));
+        voters.remove(group.nodeId());
+        return voters.values().stream()
+                .map(voter -> peers.queryLater(group.id(), voter, new ReplicaQuery.ReportLog(), Duration.ZERO))
+                .toList();
+    }
+
+    private Optional<LogReport> await(CompletableFuture<byte[]> reply, long deadline) {
+        try {
+            var json = groups.time()
+                    .get(
+                            reply,
+                            Duration.ofNanos(
+                                    Math.max(1, deadline - groups.time().nanoTime())));
+            return Optional.of(RecordJson.read(json, LogReport.class, RecordJson.Unknown.IGNORE));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.atDebug().setCause(e).log("A voter did not report its Raft log");
+        }
+        return Optional.empty();
+    }
+
+    /** Returns why the doubt remains, for users. */
+    private Optional<String> review(RaftReplica group, LogIntegrity log, LogDoubt doubt, List<LogReport> reports) {
+        return switch (VotingRule.review(doubt, reports)) {
+            case VotingRule.Complete(var at) -> {
+                store(group, () -> log.bound(at));
+                yield Optional.empty();
+            }
+            case VotingRule.Absent(var nodes) ->
+                nodes.stream()
+                        .map(id -> "node " + id)
+                        .reduce((one, other) -> one + " and " + other)
+                        .map(absent -> group.name() + " waits for " + absent
+                                + ", which may have the only copy of acknowledged entries, since " + doubt.cause()
+                                + ". Start " + absent + "; or, to accept the loss, " + acceptance(group));
+            case VotingRule.Lost(var after) ->
+                Optional.of(group.name() + " has lost its entries after " + after.index() + " on all voters; here, "
+                        + doubt.cause() + ". To accept the loss, " + acceptance(group));
+        };
+    }
+
+    private String acceptance(RaftReplica group) {
+        return group instanceof DataGroupMember && groups.image().control().isPlaced()
+                ? "run takhin recover group " + group.name()
+                : "stop all nodes, and run takhin recover force on the one that takhin recover inspect names";
+    }
+
+    private Problem contradiction(RaftReplica group, LogPosition entry) {
+        return new Problem(
+                "raft-log-diverged",
+                "the leader of " + group.name() + " lacks entries up to " + entry.index() + " of term " + entry.term()
+                        + ", which were committed, and " + directory + " may have their only copy. To return to them,"
+                        + " stop all nodes and run takhin recover force on this one. To give them up, "
+                        + NodeFiles.NEXT_STEP);
+    }
+
+    /** A write that fails, for instance on a full disk, is repeated by the next run. */
+    private static void store(RaftReplica group, RaftGroupMachine.Step write) {
+        try {
+            write.run();
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("group", group.name()).setCause(e).log("Could not store the state of a Raft log");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.takhin.raft.file;
+
+import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.DurableFiles;
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.loss.LogDoubt;
+import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.loss.RaftMeta;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.server.raftlog.segmented.SegmentScan;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares the files of a replica for its start. It records a {@link LogDoubt} if acknowledged entries may be missing,
+ * and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Files that it
+ * replaces stay in {@code damaged} until the next, unrelated damage. After a crash it can be repeated.
+ */
+public final class RaftLogRecovery {
+
+    private RaftLogRecovery() {}
+
+    /**
+     * Recovers a log that no server has open, and returns the damage that it found, for users. Reads the whole log.
+     *
+     * @param current the directory of the log
+     * @param snapshot the last entry of the newest intact snapshot, or {@link LogPosition#START}
+     * @param snapshots the directory of the snapshots, for messages
+     * @throws DamagedFileException if the vote is lost, or the only voter has lost its snapshot; nothing is changed
+     */
+    public static Optional<String> run(Path current, LogPosition snapshot, Path snapshots) throws IOException {
+        var file = RaftMeta.file(current);
+        var meta = RaftMeta.read(current);
+        var log = new LogAssessment(scan(current, snapshot), snapshot, LogMark.read(current));
+        if (log.reached().term() > meta.term()) {
+            throw new DamagedFileException(file.path(), "is older than the node's entries, so a vote may be lost");
+        }
+        if (log.lacksSnapshot() && isAlone(meta)) {
+            // A start would truncate the only partition logs to the state before the gap.
+            throw new DamagedFileException(
+                    snapshots,
+                    "has no snapshot with entry " + (log.segments().getFirst().first() - 1) + ", and " + current
+                            + " has no file with it");
+        }
+        file.repair()
+                .ifPresent(copy -> LoggerFactory.getLogger(RaftLogRecovery.class)
+                        .atWarn()
+                        .addKeyValue("file", copy)
+                        .log("Replaced a damaged or outdated file by its copy"));
+        var damage = log.damage(current);
+        var kept = current.resolveSibling("damaged");
+        var before = meta.doubt();
+        if (damage.isPresent() && before == null) {
+            DurableFiles.deleteTree(kept);
+        }
+        var doubt = log.doubt(meta.term(), current);
+        if (doubt.isPresent()) {
+            file.write(meta.withDoubt(before == null ? doubt.get() : before.and(doubt.get())));
+        }
+        reduce(log, kept);
+        return damage;
+    }
+
+    private static boolean isAlone(RaftMeta meta) throws IOException {
+        return meta.configurationEntry()
+                .filter(entry -> entry.getConfigurationEntry().getPeersCount() == 1)
+                .isPresent();
+    }
+
+    private static List<SegmentScan> scan(Path current, LogPosition snapshot) throws IOException {
+        var segments = new ArrayList<SegmentScan>();
+        try (var files = Files.newDirectoryStream(current, SegmentScan::isSegment)) {
+            for (var file : files) {
+                segments.add(SegmentScan.of(file, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX));
+            }
+        }
+        segments.sort(Comparator.comparingLong(SegmentScan::first)
+                .thenComparingLong(segment -> -segment.last().index()));
+        return segments;
+    }
+
+    private static void reduce(LogAssessment log, Path kept) throws IOException {
+        var usable = log.usable();
+        boolean lost = log.reached().isAheadOf(log.end());
+        for (var segment : log.segments().reversed()) {
+            if (!usable.contains(segment)) {
+                if (lost || segment.isDamaged()) {
+                    keep(segment.file(), kept);
+                }
+                DurableFiles.delete(segment.file());
+            }
+        }
+        for (var segment : usable) {
+            boolean open = segment.end() != SegmentScan.End.CLOSED;
+            // The server itself truncates an incomplete write, which needs no free space.
+            if (segment.isDamaged() || (open && (lost || !segment.equals(usable.getLast())))) {
+                keep(segment.file(), kept);
+                DurableFiles.replace(segment.closedFile(), segment.closedBytes());
+                if (!segment.closedFile().equals(segment.file())) {
+                    DurableFiles.delete(segment.file());
+                }
+            }
+        }
+    }
+
+    private static void keep(Path file, Path kept) throws IOException {
+        DurableFiles.createDirectories(kept);
+        var target = kept.resolve(file.getFileName());
+        for (int n = 1; Files.exists(target); n++) {
+            target = kept.resolve(file.getFileName() + "." + n);
+        }
+        try {
+            Files.createLink(target, file);
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            Files.copy(file, target);
+            DurableFiles.syncFile(target);
+        }
+        DurableFiles.syncDirectory(kept);
+    }
+}

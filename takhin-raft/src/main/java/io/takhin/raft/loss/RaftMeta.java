@@ -1,0 +1,64 @@
+package io.takhin.raft.loss;
+
+import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.StateFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable state of a replica besides its log and snapshots, in {@code current/raft-meta}.
+ *
+ * @param votedFor the candidate that has its vote in this term, empty for none
+ * @param configuration the last applied configuration entry in Base64, empty for none
+ * @param doubt null if the log has everything that the replica has acknowledged
+ */
+public record RaftMeta(
+        long term,
+        String votedFor,
+        String configuration,
+        @Nullable LogDoubt doubt) {
+
+    /** The state of a new replica. */
+    public static final RaftMeta EMPTY = new RaftMeta(0, "", "", null);
+
+    /** The file in the directory of a log. */
+    public static StateFile<RaftMeta> file(Path current) {
+        return new StateFile<>(current.resolve("raft-meta"), RaftMeta.class);
+    }
+
+    /**
+     * Reads the file in the directory of a log.
+     *
+     * @throws DamagedFileException if no copy of it is intact
+     */
+    public static RaftMeta read(Path current) throws IOException {
+        var file = file(current);
+        return file.read().orElseThrow(() -> new DamagedFileException(file.path(), "and its copy are missing"));
+    }
+
+    /** A copy with another term and vote. */
+    public RaftMeta withVote(long newTerm, String candidate) {
+        return new RaftMeta(newTerm, candidate, configuration, doubt);
+    }
+
+    /** A copy with another configuration. */
+    public RaftMeta withConfiguration(LogEntryProto entry) {
+        return new RaftMeta(term, votedFor, Base64.getEncoder().encodeToString(entry.toByteArray()), doubt);
+    }
+
+    /** A copy with another doubt, or none. */
+    public RaftMeta withDoubt(@Nullable LogDoubt newDoubt) {
+        return new RaftMeta(term, votedFor, configuration, newDoubt);
+    }
+
+    /** Decodes the configuration. */
+    public Optional<LogEntryProto> configurationEntry() throws IOException {
+        return configuration.isEmpty()
+                ? Optional.empty()
+                : Optional.of(LogEntryProto.parseFrom(Base64.getDecoder().decode(configuration)));
+    }
+}

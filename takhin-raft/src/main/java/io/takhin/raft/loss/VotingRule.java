@@ -1,0 +1,81 @@
+package io.takhin.raft.loss;
+
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.RaftMember;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How a replica votes while the end of its log is in doubt. Pure.
+ *
+ * <p>Raft is safe because a voter refuses a candidate that lacks entries which the voter has acknowledged (§5.4.1). So
+ * a replica in doubt votes as if it had the longest log that it may have had. That can block every candidate, and
+ * {@link #review} finds what the other voters' logs prove about those entries (Alagappan et al., "Protocol-Aware
+ * Recovery for Consensus-Based Storage", FAST 2018).
+ */
+public final class VotingRule {
+
+    /** The result of {@link #review}. */
+    public sealed interface Verdict {}
+
+    /** A log that ends at this position has every committed entry that the replica may have lost. */
+    public record Complete(LogPosition at) implements Verdict {}
+
+    /** These nodes have not reported, and may have the only copy of a committed entry. */
+    public record Absent(List<Integer> nodes) implements Verdict {}
+
+    /** A majority had entries after this position, and no voter has them any more. */
+    public record Lost(LogPosition after) implements Verdict {}
+
+    private VotingRule() {}
+
+    /** Whether a replica may vote for a candidate, or for itself, whose log ends at this position. */
+    public static boolean allows(LogDoubt doubt, LogPosition candidate) {
+        return !doubt.atMost().isAheadOf(candidate);
+    }
+
+    /**
+     * Judges a doubt by the reports of the reachable replicas, including the replica's own. They must have been made
+     * after the doubt arose.
+     */
+    public static Verdict review(LogDoubt doubt, List<LogReport> reports) {
+        // A leader has all committed entries of earlier terms, and Ratis commits only what the leader has synced.
+        var leader = reports.stream()
+                .filter(report -> report.ledTerm() >= Math.max(1, doubt.atMost().term()))
+                .map(LogReport::last)
+                .reduce(LogPosition::min);
+        if (leader.isPresent()) {
+            return new Complete(leader.get());
+        }
+        return reports.stream()
+                .filter(report -> report.hasVoter(report.nodeId()))
+                .reduce((best, other) -> other.last().isAheadOf(best.last()) ? other : best)
+                .map(best -> review(best, reports))
+                .orElseGet(() ->
+                        new Absent(absent(reports.stream().flatMap(report -> report.voters().stream()), reports)));
+    }
+
+    private static Verdict review(LogReport best, List<LogReport> reports) {
+        // Even a minority of absent voters counts: it may include a leader that still counts the lost acknowledgement.
+        var absent = absent(best.voters().stream(), reports);
+        if (!absent.isEmpty()) {
+            return new Absent(absent);
+        }
+        // No copy of a later entry is left, so what looks like a torn write is now taken for one.
+        long hadMore = reports.stream()
+                .filter(report ->
+                        best.hasVoter(report.nodeId()) && report.reached().isAheadOf(best.last()))
+                .count();
+        boolean committed =
+                reports.stream().anyMatch(report -> report.committed().isAheadOf(best.last()));
+        return committed || hadMore > best.voters().size() / 2 ? new Lost(best.last()) : new Complete(best.last());
+    }
+
+    private static List<Integer> absent(Stream<RaftMember> voters, List<LogReport> reports) {
+        return voters.map(RaftMember::id)
+                .filter(id -> reports.stream().noneMatch(report -> report.nodeId() == id))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,275 @@
+package org.apache.ratis.server.raftlog.segmented;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.file.RaftLogRecovery;
+import io.takhin.raft.loss.LogMark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.StorageImplUtils;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs random histories on a real Raft log, with stops, kills and power losses, and with a fault in any one file each
+ * time. After the recovery the log has everything that it has acknowledged, or refuses every candidate that lacks any.
+ */
+class LostEntriesTest {
+
+    private enum Stop {
+        CLOSE,
+        KILL,
+        POWER_LOSS,
+        TORN_WRITE
+    }
+
+    private enum Fault {
+        NONE,
+        DELETED,
+        EMPTIED,
+        CUT,
+        FLIPPED,
+        ZEROED,
+        OLDER
+    }
+
+    @TempDir
+    private Path directory;
+
+    private final List<LogEntryProto> entries = new ArrayList<>();
+
+    /** All earlier versions of each file since the last start. */
+    private final Map<Path, List<byte[]>> versions = new HashMap<>();
+
+    private Random random;
+    private Path current;
+    private SegmentedRaftLog log;
+    private long term = 1;
+    private LogPosition snapshot = LogPosition.START;
+
+    static LongStream seeds() {
+        long first = Long.getLong("takhin.seed", 1);
+        return LongStream.range(first, first + Long.getLong("takhin.seeds", 40));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void keepsWhatItHasAcknowledgedOrKnowsThatItMayNot(long seed) throws IOException {
+        random = new Random(new SplittableRandom(seed).nextLong());
+        current = Files.createDirectories(directory.resolve("raft/current"));
+        open();
+        log.persistMetadata(RaftStorageMetadata.valueOf(term, null));
+        for (int round = 0; round < 6; round++) {
+            // Given
+            for (int steps = 1 + random.nextInt(8); steps > 0; steps--) {
+                step();
+            }
+            var stop = pick(List.of(Stop.values()));
+            stop(stop);
+            var fault = pick(List.of(Fault.values()));
+            // A lost write and an outdated mark look like a log that ends there.
+            fault = fault == Fault.OLDER && stop.compareTo(Stop.POWER_LOSS) >= 0 ? Fault.NONE : fault;
+            var file = pick(List.copyOf(read().keySet()));
+            damage(file, fault);
+
+            // When
+            var damage = RaftLogRecovery.run(current, snapshot, directory);
+            open();
+            if (random.nextBoolean()) {
+                stop(Stop.KILL);
+                assertEquals(Optional.empty(), RaftLogRecovery.run(current, snapshot, directory));
+                open();
+            }
+
+            // Then
+            var what = "round " + round + ": " + stop + ", " + file.getFileName() + " " + fault + ", "
+                    + log.guard().doubt();
+            check(what, damage.isPresent(), stop);
+            if (fault == Fault.NONE) {
+                assertEquals(Optional.empty(), damage, what);
+                assertEquals(acknowledged(), log.guard().last(), what);
+                assertEquals(stop == Stop.TORN_WRITE, log.guard().doubt().isPresent(), what);
+            }
+            catchUp();
+        }
+        log.close();
+    }
+
+    private void check(String what, boolean reported, Stop stop) throws IOException {
+        var guard = log.guard();
+        assertEquals(term, log.loadMetadata().getTerm(), what);
+        for (long index = snapshot.index() + 1; index <= guard.last().index(); index++) {
+            assertEquals(entries.get((int) index), log.get(index), what);
+        }
+        guard.doubt().ifPresent(doubt -> assertFalse(doubt.atLeast().isAheadOf(acknowledged()), what));
+        if (!guard.last().equals(acknowledged())) {
+            assertFalse(guard.mayCampaign(), what);
+            assertFalse(guard.mayVoteFor(new LogPosition(acknowledged().term(), entries.size() - 2)), what);
+            if (stop == Stop.CLOSE || stop == Stop.KILL) {
+                assertTrue(reported && guard.mayVoteFor(acknowledged()), what);
+            }
+        }
+    }
+
+    private void catchUp() throws IOException {
+        var guard = log.guard();
+        guard.bound(acknowledged());
+        guard.update();
+        assertEquals(guard.last().equals(acknowledged()), guard.doubt().isEmpty());
+        log.append(entries.subList((int) guard.last().index() + 1, entries.size()))
+                .forEach(CompletableFuture::join);
+        guard.update();
+        assertEquals(Optional.empty(), guard.doubt());
+    }
+
+    private void step() throws IOException {
+        switch (entries.isEmpty() ? -1 : random.nextInt(6)) {
+            case 0 -> {
+                log.persistMetadata(RaftStorageMetadata.valueOf(++term, null));
+                entries.subList(random.nextInt((int) snapshot.index() + 1, entries.size() + 1), entries.size())
+                        .clear();
+                // A truncation syncs the mark. Truncated entries that return are a conflict as usual in Raft.
+                versions.keySet().removeIf(file -> !file.toString().contains("raft-meta"));
+            }
+            case 1 -> {
+                int index = random.nextInt((int) Math.max(0, snapshot.index()), entries.size());
+                snapshot = new LogPosition(entries.get(index).getTerm(), index);
+                log.purge(random.nextInt(index + 1)).join();
+            }
+            default -> {}
+        }
+        int first = entries.size();
+        for (int count = 1 + random.nextInt(4); count > 0; count--) {
+            entries.add(SegmentFixture.entry(entries.size(), random.nextInt(2000)).toBuilder()
+                    .setTerm(term)
+                    .build());
+        }
+        log.append(entries.subList(first, entries.size())).forEach(CompletableFuture::join);
+        read().forEach((file, bytes) ->
+                versions.computeIfAbsent(file, _ -> new ArrayList<>()).add(bytes));
+    }
+
+    private void stop(Stop stop) throws IOException {
+        var files = read();
+        log.close();
+        if (stop == Stop.CLOSE) {
+            return;
+        }
+        for (var file : files.entrySet()) {
+            if (stop == Stop.TORN_WRITE && file.getKey().toString().contains("inprogress")) {
+                // The closed file ends after the last entry.
+                Files.write(
+                        file.getKey(),
+                        Arrays.copyOf(
+                                SegmentFixture.frame(SegmentFixture.entry(entries.size(), 99)), 1 + random.nextInt(99)),
+                        StandardOpenOption.APPEND);
+                Files.write(
+                        file.getKey(), Arrays.copyOf(file.getValue(), SegmentHeader.BYTES), StandardOpenOption.WRITE);
+            } else {
+                Files.write(file.getKey(), file.getValue());
+            }
+        }
+        if (stop != Stop.KILL) {
+            damage(LogMark.file(current), Fault.OLDER);
+            var mark = LogMark.read(current);
+            new LogMark(LogMark.UNKNOWN_BOOT, mark.synced(), mark.committed(), 0).write(current);
+        }
+    }
+
+    private void damage(Path file, Fault fault) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        int used = bytes.length;
+        while (bytes[used - 1] == 0) {
+            used--;
+        }
+        int at = random.nextInt(random.nextInt(10) == 0 ? SegmentHeader.BYTES : used);
+        switch (fault) {
+            case NONE -> {}
+            case DELETED -> Files.delete(file);
+            case EMPTIED -> Files.write(file, new byte[0]);
+            case CUT -> Files.write(file, Arrays.copyOf(bytes, at));
+            case ZEROED -> Files.write(file, Arrays.copyOf(Arrays.copyOf(bytes, at), bytes.length));
+            case OLDER -> Files.write(file, pick(versions.getOrDefault(file, List.of(bytes))));
+            case FLIPPED -> {
+                bytes[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+                Files.write(file, bytes);
+            }
+        }
+    }
+
+    private SortedMap<Path, byte[]> read() throws IOException {
+        var contents = new TreeMap<Path, byte[]>();
+        try (var files = Files.newDirectoryStream(current)) {
+            for (var file : files) {
+                contents.put(file, Files.readAllBytes(file));
+            }
+        }
+        return contents;
+    }
+
+    private LogPosition acknowledged() {
+        return new LogPosition(entries.getLast().getTerm(), entries.size() - 1);
+    }
+
+    private <T> T pick(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    private void open() throws IOException {
+        versions.clear();
+        var storage = StorageImplUtils.newRaftStorage(
+                directory.resolve("raft").toFile(),
+                SizeInBytes.valueOf("0"),
+                StartupOption.RECOVER,
+                CorruptionPolicy.EXCEPTION);
+        storage.initialize();
+        var properties = new RaftProperties();
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("10KB"));
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+        log = SegmentedRaftLog.newBuilder()
+                .setMemberId(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), RaftGroupId.valueOf(new UUID(1, 2))))
+                .setStateMachine(new BaseStateMachine() {
+                    @Override
+                    public SnapshotInfo getLatestSnapshot() {
+                        return new FileListSnapshotInfo(List.of(), snapshot.term(), snapshot.index());
+                    }
+                })
+                .setSnapshotIndexSupplier(() -> snapshot.index())
+                .setStorage(storage)
+                .setProperties(properties)
+                .build();
+        log.open(snapshot.index(), _ -> {});
+    }
+}
