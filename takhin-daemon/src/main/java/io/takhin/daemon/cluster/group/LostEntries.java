@@ -159,7 +159,7 @@ public final class LostEntries {
                 "the leader of " + group.name() + " lacks entries up to " + entry.index() + " of term " + entry.term()
                         + ", which were committed, and " + directory + " may have their only copy. To return to them,"
                         + " stop all nodes and run takhin recover force on this one. To give them up, "
-                        + NodeFiles.NEXT_STEP);
+                        + NodeFiles.nextStep(directory));
     }
 
     /** A write that fails, for instance on a full disk, is repeated by the next run. */
