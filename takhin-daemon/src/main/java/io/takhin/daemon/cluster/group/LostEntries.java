@@ -158,7 +158,7 @@ public final class LostEntries {
                 "raft-log-diverged",
                 "the leader of " + group.name() + " lacks entries up to " + entry.index() + " of term " + entry.term()
                         + ", which were committed, and " + directory + " may have their only copy. To return to them,"
-                        + " stop all nodes and run takhin recover force on this one. To give them up, "
+                        + " stop all nodes and run takhin recover force on this one. Otherwise, "
                         + NodeFiles.nextStep(directory));
     }
 

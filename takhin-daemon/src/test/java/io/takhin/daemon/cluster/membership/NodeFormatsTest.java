@@ -14,6 +14,11 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.RaftMember;
+import io.takhin.raft.loss.LogDoubt;
+import io.takhin.raft.loss.LogReport;
+import io.takhin.raft.loss.RaftMeta;
 import io.takhin.raft.peer.PeerIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +81,16 @@ class NodeFormatsTest {
             new ReplicaQuery.Extents(),
             new ReplicaQuery.Hash(7, List.of(new ReplicaQuery.Extent(TOPIC, 1, 2, 3, null, null))),
             new ReplicaQuery.TakeSnapshot(7),
+            new ReplicaQuery.ReleaseLog(),
+            new ReplicaQuery.ReportLog(),
+            new LogReport(
+                    3,
+                    new LogPosition(2, 7),
+                    new LogPosition(2, 9),
+                    new LogPosition(2, 6),
+                    1,
+                    List.of(new RaftMember(3, "b:1"))),
+            new RaftMeta(2, "n1", "CAE=", new LogDoubt(new LogPosition(2, 7), new LogPosition(2, 9), "damaged")),
             new ReplicaQuery.SnapshotProgress(8, 7, "full"),
             new JoinTicket("i", "s", 4, "c", "h", List.of("a:3")),
             PeerAdmission.refused("known", "reset it"),
