@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.Set;
 
 /** What can happen to a file or directory. Files are changed in place, so that a node that has them open sees it. */
-enum FileFault {
+public enum FileFault {
     DELETED,
     EMPTIED,
     CUT,
@@ -30,12 +30,12 @@ enum FileFault {
      * @param other one of the same kind from another log
      * @param older its earlier version; a file without one gets its first half, as it was while it grew
      */
-    void apply(Path path, Path other, Path older, Random random) throws IOException {
+    public void apply(Path path, Path other, Path older, Random random) throws IOException {
         if (this == DELETED) {
             DurableFiles.deleteTree(path);
         } else if (Files.isDirectory(path)) {
             DurableFiles.deleteTree(path);
-            if (this == EMPTIED) {
+            if (this == EMPTIED || (this == OUTDATED && !Files.exists(older))) {
                 Files.createDirectories(path);
             } else {
                 copy(this == SWAPPED ? other : older, path);
@@ -46,7 +46,7 @@ enum FileFault {
                     path,
                     switch (this) {
                         case DELETED, EMPTIED -> new byte[0];
-                        case CUT -> Arrays.copyOf(bytes, random.nextInt(bytes.length));
+                        case CUT -> Arrays.copyOf(bytes, random.nextInt(used(bytes)));
                         case ZEROED -> new byte[bytes.length];
                         case FLIPPED -> flipped(bytes, random);
                         case SWAPPED -> Files.readAllBytes(other);
@@ -56,9 +56,18 @@ enum FileFault {
         }
     }
 
+    /** The length without the zeros of preallocated space; at least 1. */
+    private static int used(byte[] bytes) {
+        int length = bytes.length;
+        while (length > 1 && bytes[length - 1] == 0) {
+            length--;
+        }
+        return length;
+    }
+
     /** Half of the flips hit the fields that the checksum of a batch leaves out. */
     private static byte[] flipped(byte[] bytes, Random random) {
-        bytes[random.nextInt(random.nextBoolean() ? Math.min(BatchFormat.CRC, bytes.length) : bytes.length)] ^=
+        bytes[random.nextInt(random.nextBoolean() ? Math.min(BatchFormat.CRC, bytes.length) : used(bytes))] ^=
                 (byte) (1 << random.nextInt(8));
         return bytes;
     }

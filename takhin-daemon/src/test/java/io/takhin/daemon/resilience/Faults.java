@@ -2,20 +2,27 @@ package io.takhin.daemon.resilience;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterInfo;
+import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.app.FileFault;
 import io.takhin.testing.SmallDisks;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +69,10 @@ final class Faults {
         TRANSFER,
         /** The free space on the leader's disk falls below the reserve; needs a disk for each node. */
         FULL_DISK,
-        KILL_ALL
+        KILL_ALL,
+        /** The leader is killed, and returns with damaged Raft logs, snapshots and state files. */
+        DAMAGE_LEADER,
+        DAMAGE_ANY
     }
 
     /** Follows the faults, on the thread that injects them. */
@@ -104,6 +114,8 @@ final class Faults {
         switch (kind) {
             case KILL_LEADER -> killed(leader, briefly);
             case KILL_ANY -> killed(any, briefly);
+            case DAMAGE_LEADER -> damaged(leader);
+            case DAMAGE_ANY -> damaged(any);
             case PAUSE_LEADER -> paused(leader, longer);
             case PAUSE_ANY -> paused(any, longer);
             case ISOLATE_LEADER -> {
@@ -139,6 +151,9 @@ final class Faults {
         cluster.links().heal();
         observer.repaired();
         cluster.awaitReady();
+        if (kind == Kind.DAMAGE_LEADER || kind == Kind.DAMAGE_ANY) {
+            acknowledge(kind == Kind.DAMAGE_LEADER ? leader : any);
+        }
         return what;
     }
 
@@ -162,6 +177,41 @@ final class Faults {
         cluster.kill(id);
         elapse(forMs);
         cluster.start(id);
+    }
+
+    /** Damages one file in each directory outside {@code logs}; in a Raft log, mostly the open segment. */
+    private void damaged(int id) throws IOException, InterruptedException {
+        cluster.kill(id);
+        // The number of files depends on the timing, and must not change the later faults.
+        var choices = new Random(random.nextLong());
+        var faults = List.of(FileFault.DELETED, FileFault.EMPTIED, FileFault.CUT, FileFault.ZEROED, FileFault.FLIPPED);
+        for (var files : filesByDirectory(cluster.data(id))) {
+            var file = files.stream()
+                    .filter(each -> each.toString().contains("log_inprogress_") && choices.nextBoolean())
+                    .findFirst()
+                    .orElse(files.get(choices.nextInt(files.size())));
+            var fault = faults.get(choices.nextInt(faults.size()));
+            if (Files.size(file) > 0) {
+                System.out.println(fault + " " + file);
+                fault.apply(file, file, file, choices);
+            }
+        }
+        cluster.start(id);
+    }
+
+    private static Collection<List<Path>> filesByDirectory(Path data) throws IOException {
+        try (var paths = Files.walk(data)) {
+            return paths.filter(path -> Files.isRegularFile(path) && !path.startsWith(data.resolve("logs")))
+                    .sorted()
+                    .collect(Collectors.groupingBy(Path::getParent, TreeMap::new, Collectors.toList()))
+                    .values();
+        }
+    }
+
+    private void acknowledge(int id) {
+        try (var admin = cluster.admin(id)) {
+            admin.call(AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null), Duration.ofSeconds(30));
+        }
     }
 
     private void terminated(int id) throws IOException, InterruptedException {

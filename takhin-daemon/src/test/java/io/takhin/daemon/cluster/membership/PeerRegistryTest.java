@@ -107,6 +107,25 @@ class PeerRegistryTest {
     }
 
     @Test
+    void admitsAMemberWithAShorterLogOnlyIfThatLogIsInDoubt() {
+        // Given
+        check(node2("a"));
+        registry.statusReceived(status(node2("a"), 200));
+
+        // When
+        var otherLog = check(node2InDoubt("metadata"));
+        var sameLog = check(node2InDoubt("data-0"));
+
+        // Then
+        assertTrue(otherLog.contains("older disk"), otherLog);
+        assertEquals("", sameLog);
+    }
+
+    private static PeerIdentity node2InDoubt(String group) {
+        return new PeerIdentity(CLUSTER, 2, "second", 0, "b", "db2:7000", Map.of("data-0", 100L), null, List.of(group));
+    }
+
+    @Test
     void reportsNoProblemWhileAMemberOpensItsLogs() {
         // Given
         check(node2("a"));

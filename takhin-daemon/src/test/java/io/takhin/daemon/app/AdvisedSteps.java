@@ -1,0 +1,70 @@
+package io.takhin.daemon.app;
+
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.HealthAcknowledge;
+import io.takhin.common.admin.member.MembersAdd;
+import io.takhin.common.admin.member.MembersRemove;
+import java.io.IOException;
+
+/** The commands that nodes advise after damage, each with the steps that it prints. */
+record AdvisedSteps(EmbeddedCluster cluster) {
+
+    /** {@code health --acknowledge} on each running node that advises it for a Raft file. */
+    void acknowledge() {
+        for (int id : cluster.running()) {
+            if (cluster.problems(id, "raft-file-damaged").contains("takhin health --acknowledge")) {
+                cluster.call(id, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
+            }
+        }
+    }
+
+    void acknowledgeUntilHealthy() {
+        cluster.await("a healthy cluster", () -> {
+            acknowledge();
+            return cluster.isHealthy();
+        });
+    }
+
+    /** {@code server reset --force} for a member. */
+    void reset(int id) throws IOException {
+        cluster.stop(id);
+        cluster.running().forEach(cluster::awaitReady);
+        DirectoryReset.reset(cluster.data(id), true, false);
+        int member = cluster.running().getFirst();
+        cluster.call(member, AdminMethods.MEMBERS_REMOVE, new MembersRemove.Request("" + id, false, null, false));
+        add(id, member);
+    }
+
+    /** {@code recover force}; the other nodes are reset and added again. */
+    void recover(int survivor) throws IOException {
+        cluster.stop(cluster.ids());
+        DirectoryRecovery.force(cluster.data(survivor), false);
+        cluster.start(survivor);
+        cluster.awaitReady(survivor);
+        for (int id : cluster.ids()) {
+            if (id != survivor) {
+                DirectoryReset.reset(cluster.data(id), true, false);
+                add(id, survivor);
+            }
+        }
+    }
+
+    /** The same on the running node that {@code recover inspect} names. */
+    void recoverBest() throws IOException {
+        var directories = cluster.running().stream().map(cluster::data).toList();
+        cluster.stop(cluster.ids());
+        recover(DirectoryRecovery.inspect(directories).best().orElseThrow());
+    }
+
+    private void add(int id, int member) {
+        cluster.start(id);
+        cluster.await(
+                "node " + id + " waits to be added",
+                () -> cluster.health(id).reasons().toString().contains("takhin add-voter " + id));
+        cluster.call(
+                member,
+                AdminMethods.MEMBERS_ADD,
+                new MembersAdd.Request("" + id, cluster.raft(id), false, false, false));
+        cluster.awaitReady(id);
+    }
+}

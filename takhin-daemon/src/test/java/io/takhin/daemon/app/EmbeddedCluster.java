@@ -1,0 +1,323 @@
+package io.takhin.daemon.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.joran.spi.JoranException;
+import io.takhin.common.admin.AdminMethod;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.Endpoint;
+import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.cluster.SnapshotCreate;
+import io.takhin.common.admin.member.LeaderShow;
+import io.takhin.common.admin.member.LeaderTransfer;
+import io.takhin.common.config.ConfigLoader;
+import io.takhin.common.config.ConfigSources;
+import io.takhin.common.error.AdminError;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.junit.process.LocalNodes;
+import io.takhin.raft.file.RaftFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The daemons of one cluster in this process, where a start takes a fraction of the time that {@link ClusterProcesses}
+ * needs. They share one log, which replaces that of the tests until the cluster is closed.
+ */
+final class EmbeddedCluster implements AutoCloseable {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("takhin.await", 120));
+
+    /** Ratis logs the excluded ones without any fault, when leaders change or replicas close. */
+    private static final Pattern STACK_TRACE = Pattern.compile(
+            "(?m)^\\d(?!.*Failed to (step down|startLeaderElection)).*\n(?!.*state is CLOS).*\n\tat .*");
+
+    private final Path directory;
+    private final int count;
+    private final LocalNodes addresses = new LocalNodes();
+    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    private final StringBuilder checkedLog = new StringBuilder();
+    private final Map<Integer, Daemon> running = new ConcurrentSkipListMap<>();
+    private final Map<Integer, TakhinException> refusals = new ConcurrentHashMap<>();
+
+    /** Chooses addresses for the initial voters from 1 on, without starting them. */
+    EmbeddedCluster(Path directory, int count) {
+        this.directory = directory;
+        this.count = count;
+    }
+
+    int[] ids() {
+        return IntStream.rangeClosed(1, count).toArray();
+    }
+
+    /** Starts all nodes for the first time, and waits until they are healthy. */
+    void form() {
+        for (int id : ids()) {
+            start(id, LocalNodes.voters(IntStream.of(ids()), addresses::raft));
+        }
+        awaitHealthy();
+    }
+
+    /** Starts nodes that have a directory or wait to be added; does not wait. */
+    void start(int... ids) {
+        IntStream.of(ids).forEach(id -> start(id, ""));
+    }
+
+    private void start(int id, String voters) {
+        var flags = new HashMap<>(Map.of("--id", "" + id, "--data-dir", data(id).toString()));
+        flags.putAll(Map.of("--raft", raft(id), "--kafka", addresses.kafka(id), "--admin", addresses.admin(id)));
+        if (!voters.isEmpty()) {
+            flags.put("--initial-voters", voters);
+        }
+        var configuration = ConfigLoader.load(
+                        new ConfigSources(null, true, flags, Map.of("TAKHIN_RAFT_DATA_GROUPS", "1")))
+                .configuration();
+        if (running.isEmpty()) {
+            // Commands for stopped nodes turn the log off.
+            DaemonLog.configure(
+                    configuration.logging(), true, false, new PrintStream(log, true, StandardCharsets.UTF_8));
+        }
+        refusals.remove(id);
+        try {
+            var daemon = Daemon.start(configuration, "test", new RecentLog(new JsonLineEncoder()));
+            running.put(id, daemon);
+            Thread.ofPlatform().daemon().name("start-" + id).start(() -> open(id, daemon));
+        } catch (TakhinException e) {
+            refusals.put(id, e);
+        }
+    }
+
+    private void open(int id, Daemon daemon) {
+        try {
+            daemon.open();
+        } catch (TakhinException e) {
+            if (running.remove(id, daemon)) {
+                daemon.close();
+                refusals.put(id, e);
+            }
+        }
+    }
+
+    /** The error with which the last start of a node has ended. */
+    Optional<AdminError> refusal(int id) {
+        return Optional.ofNullable(refusals.get(id)).map(TakhinException::error);
+    }
+
+    /** Shuts down those of the nodes that run. */
+    void stop(int... ids) {
+        checkedLog.append(printLog());
+        try (var threads = Executors.newCachedThreadPool()) {
+            IntStream.of(ids)
+                    .mapToObj(running::remove)
+                    .filter(Objects::nonNull)
+                    .forEach(daemon -> threads.execute(daemon::close));
+        }
+        // Nodes that stop together fail to hand their leadership to each other.
+        printLog();
+    }
+
+    /** Stops idle nodes, and leaves their files as they were before the shutdown. */
+    void kill(int... ids) throws IOException {
+        save("killed", ids);
+        stop(ids);
+        restore("killed", ids);
+    }
+
+    /** Copies the directories of stopped or idle nodes, as they are at one moment. */
+    void save(String name, int... ids) {
+        await("idle nodes", () -> {
+            try {
+                var before = modified(ids);
+                for (int id : ids) {
+                    replace(data(id), saved(name, id));
+                }
+                return before.equals(modified(ids));
+            } catch (IOException | UncheckedIOException changed) {
+                return false;
+            }
+        });
+    }
+
+    private Map<Path, Long> modified(int... ids) throws IOException {
+        var times = new HashMap<Path, Long>();
+        for (int id : ids) {
+            try (var paths = Files.walk(data(id))) {
+                paths.forEach(path -> times.put(path, path.toFile().lastModified()));
+            }
+        }
+        return times;
+    }
+
+    /** Replaces the directories of stopped nodes by their copies. */
+    void restore(String name, int... ids) throws IOException {
+        for (int id : ids) {
+            replace(saved(name, id), data(id));
+        }
+    }
+
+    private static void replace(Path from, Path to) throws IOException {
+        DurableFiles.deleteTree(to);
+        try (var paths = Files.walk(from)) {
+            for (var path : paths.filter(path -> Files.isRegularFile(path) || Files.isDirectory(path))
+                    .toList()) {
+                Files.copy(path, to.resolve(from.relativize(path)));
+            }
+        }
+    }
+
+    Path saved(String name, int id) {
+        return directory.resolve(name + "-" + id);
+    }
+
+    Path data(int id) {
+        return saved("node", id);
+    }
+
+    /** The directory with the segments of a Raft group. */
+    Path raftLog(int id, String group) {
+        try {
+            var node = NodeIdentity.of(data(id)).orElseThrow();
+            var ids = new RaftGroupIds(node.clusterId(), node.dataGroups(), node.recoveries());
+            int number = RaftGroupIds.dataNumber(group);
+            return RaftFiles.log(data(id).resolve("raft"), number < 0 ? ids.metadata() : ids.data(number));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    String raft(int id) {
+        return addresses.raft(id);
+    }
+
+    /** The nodes that run. */
+    List<Integer> running() {
+        return List.copyOf(running.keySet());
+    }
+
+    String bootstrap() {
+        return running().stream().map(addresses::kafka).collect(Collectors.joining(","));
+    }
+
+    <Q extends Record, R extends Record> R call(int id, AdminMethod<Q, R> method, Q request) {
+        try (var client = new HttpAdminClient(List.of(Endpoint.parse(addresses.admin(id))))) {
+            return client.call(method, request, TIMEOUT);
+        }
+    }
+
+    Health health(int id) {
+        return call(id, AdminMethods.HEALTH, new Health.Request());
+    }
+
+    /** The messages of the problems with this code in a node's health, one per line. */
+    String problems(int id, String code) {
+        return health(id).reasons().stream()
+                .filter(reason -> reason.code().equals(code))
+                .map(Health.Reason::message)
+                .collect(Collectors.joining("\n"));
+    }
+
+    boolean isHealthy() {
+        return IntStream.of(ids()).allMatch(id -> health(id).healthy());
+    }
+
+    void awaitHealthy() {
+        await("a healthy cluster", this::isHealthy);
+    }
+
+    void awaitReady(int... ids) {
+        await("ready nodes", () -> IntStream.of(ids).allMatch(id -> health(id).ready()));
+    }
+
+    List<LeaderShow.GroupLeader> leaders(int id) {
+        return call(id, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups();
+    }
+
+    /** Makes a node the leader of all Raft groups. A new term closes the open segment. */
+    void lead(int id) {
+        await("node " + id + " leads", () -> {
+            call(id, AdminMethods.LEADER_TRANSFER, new LeaderTransfer.Request("" + id, false));
+            return leaders(id).stream().allMatch(group -> String.valueOf(id).equals(group.leader()));
+        });
+    }
+
+    /** Runs {@code snapshot create} for each running node. */
+    void snapshot() {
+        for (int id : running()) {
+            call(id, AdminMethods.SNAPSHOT_CREATE, new SnapshotCreate.Request("" + id, false))
+                    .snapshots()
+                    .forEach(taken -> assertEquals("", taken.problem()));
+        }
+    }
+
+    /** Waits for a condition. It is false while one of its requests fails. */
+    void await(String what, BooleanSupplier condition) {
+        TakhinException last = null;
+        for (long start = System.nanoTime(); System.nanoTime() - start < TIMEOUT.toNanos(); ) {
+            try {
+                if (condition.getAsBoolean()) {
+                    return;
+                }
+            } catch (TakhinException e) {
+                last = e;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
+        var state = running().stream()
+                .map(id -> "\nnode " + id + ": " + health(id).reasons())
+                .toList();
+        throw new AssertionError("not within " + TIMEOUT + ": " + what + "; refused " + refusals + state, last);
+    }
+
+    /** Checks the log since the last call, without that of shutdowns. */
+    void assertNoStackTrace() {
+        var text = checkedLog.append(printLog()).toString();
+        checkedLog.setLength(0);
+        var found = STACK_TRACE.matcher(text);
+        assertFalse(found.find(), found::group);
+    }
+
+    /** Moves the log to the output of the test, and returns it. */
+    private String printLog() {
+        synchronized (log) {
+            var text = log.toString(StandardCharsets.UTF_8);
+            log.reset();
+            System.err.print(text);
+            return text;
+        }
+    }
+
+    @Override
+    public void close() throws JoranException {
+        stop(ids());
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        new ContextInitializer(context).autoConfig();
+    }
+}

@@ -1,0 +1,299 @@
+package io.takhin.daemon.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.ClusterBalance;
+import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.HealthAcknowledge;
+import io.takhin.common.admin.cluster.SnapshotCreate;
+import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.common.admin.topic.TopicDescription;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.raft.LogPosition;
+import io.takhin.raft.loss.LogMark;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a cluster and its operator do after nodes have lost the ends of their Raft logs. */
+@Tag("long")
+class LostRaftEntriesIT {
+
+    private static final List<String> GROUPS = List.of("metadata", "data-0");
+    private static final String INCOMPLETE = "raft-log-incomplete";
+
+    @TempDir
+    private Path directory;
+
+    private EmbeddedCluster cluster;
+    private AcknowledgedWrites writes;
+    private AdvisedSteps steps;
+
+    private void form(int nodes) throws Exception {
+        cluster = new EmbeddedCluster(directory, nodes);
+        writes = new AcknowledgedWrites(cluster);
+        steps = new AdvisedSteps(cluster);
+        cluster.form();
+        writes.write(0);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        try (var nodes = cluster) {
+            nodes.assertNoStackTrace();
+        }
+    }
+
+    /** Kills three nodes, of which node 2 lacks write 1. Saves node 3 before that write. */
+    private void writeWithoutNode2() throws Exception {
+        form(3);
+        cluster.lead(1);
+        writes.awaitCommitted();
+        cluster.save("older", 3);
+        cluster.kill(2);
+        writes.write(1);
+        writes.awaitCommitted();
+        cluster.kill(1, 3);
+    }
+
+    @Test
+    void namesTheAbsentNodeAndContinuesWithoutItOnlyWhenForced() throws Exception {
+        // Given
+        writeWithoutNode2();
+        emptyOpenSegments(3);
+        cluster.start(2, 3);
+        for (var group : GROUPS) {
+            awaitProblem(INCOMPLETE, group + " waits for node 1,.*takhin recover force");
+        }
+
+        // When
+        steps.recoverBest();
+
+        // Then
+        cluster.awaitHealthy();
+        writes.write(2);
+        writes.assertPresent(0, 2);
+    }
+
+    @Test
+    void recoversOneDataGroupOfADistributedCluster() throws Exception {
+        // Given
+        form(4);
+        cluster.await("distributed replicas", () -> {
+            var plan = cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false));
+            return !plan.everywhere()
+                    && plan.moves().isEmpty()
+                    && partition().replicas().size() == 3;
+        });
+        cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, true));
+        var group = RaftGroupIds.dataName(partition().group());
+        var nodes = partition().replicas().stream().map(Integer::valueOf).toList();
+        int lagging = nodes.get(0);
+        int damaged = nodes.get(1);
+        int absent = nodes.get(2);
+        writes.assertRecords(0);
+        cluster.stop(lagging);
+        writes.produce(List.of("lost"));
+        cluster.kill(cluster.ids());
+        Files.write(openSegment(damaged, group), new byte[0]);
+        cluster.start(IntStream.of(cluster.ids()).filter(id -> id != absent).toArray());
+        awaitProblem(INCOMPLETE, group + " waits for node " + absent + ",.*takhin recover group " + group);
+        cluster.running().forEach(cluster::awaitReady);
+
+        // When
+        cluster.call(lagging, AdminMethods.CLUSTER_RECOVER_GROUP, new ClusterRecoverGroup.Request(group, false, null));
+        cluster.start(absent);
+        cluster.call(lagging, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, false));
+
+        // Then
+        steps.acknowledgeUntilHealthy();
+        writes.write(1);
+        writes.assertPresent(0, 1);
+    }
+
+    private TopicDescription.Partition partition() {
+        return cluster.call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(AcknowledgedWrites.TOPIC))
+                .partitions()
+                .getFirst();
+    }
+
+    @Test
+    void theOnlyNodeContinuesWithoutItsEntriesOnlyWhenForced() throws Exception {
+        // Given
+        form(1);
+        cluster.snapshot();
+        writes.write(1);
+        cluster.kill(1);
+        emptyOpenSegments(1);
+        cluster.start(1);
+        for (var group : GROUPS) {
+            awaitProblem(INCOMPLETE, group + " has lost its entries.*takhin recover force");
+        }
+
+        // When
+        steps.recoverBest();
+
+        // Then
+        cluster.awaitHealthy();
+        writes.write(2);
+        writes.assertPresent(0, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void returnsByItselfAfterAPowerLossWithATornWriteOnEachNode(int nodes) throws Exception {
+        // Given
+        form(nodes);
+        cluster.kill(cluster.ids());
+        for (int id : cluster.ids()) {
+            for (var group : GROUPS) {
+                tearNextWrite(openSegment(id, group));
+                new LogMark(LogMark.UNKNOWN_BOOT, LogPosition.START, LogPosition.START, 0)
+                        .write(cluster.raftLog(id, group));
+            }
+        }
+
+        // When
+        cluster.start(cluster.ids());
+
+        // Then
+        cluster.awaitHealthy();
+        writes.write(1);
+        writes.assertPresent(0, 1);
+    }
+
+    /** Overwrites the end marker with the beginning of an entry. */
+    private static void tearNextWrite(Path segment) throws IOException {
+        var bytes = Files.readAllBytes(segment);
+        int end = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("\0End");
+        Arrays.fill(bytes, end, end + 20, (byte) 100);
+        Files.write(segment, bytes);
+    }
+
+    @Test
+    void anIdleLeaderRepairsAFollowerWhichReportsTheDamageUntilItIsAcknowledged() throws Exception {
+        // Given
+        form(3);
+        cluster.lead(1);
+        writes.write(1);
+        writes.awaitCommitted();
+        var leaders = cluster.leaders(1);
+        cluster.kill(3);
+        var segment = openSegment(3, "data-0");
+        emptyOpenSegments(3);
+
+        // When
+        cluster.start(3);
+        cluster.awaitReady(3);
+        writes.awaitCommitted();
+
+        // Then
+        assertEquals(leaders, cluster.leaders(1));
+        writes.assertPresent(0, 1);
+        awaitProblem("raft-file-damaged", segment + ".*takhin health --acknowledge");
+        cluster.call(3, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
+        cluster.awaitHealthy();
+        cluster.stop(1);
+        cluster.lead(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,true", "true,true", "false,false"})
+    void keepsCommittedEntriesThatARolledBackMajorityLacks(boolean purged, boolean returnsToThem) throws Exception {
+        // Given
+        writeWithoutNode2();
+        cluster.restore("older", 3);
+        cluster.start(2, 3);
+        cluster.awaitReady(2, 3);
+        cluster.lead(2);
+        writes.write(2);
+        writes.write(3);
+        cluster.lead(3);
+        writes.write(4);
+        if (purged) {
+            writes.awaitCommitted();
+            cluster.snapshot();
+        }
+
+        // When
+        cluster.start(1);
+
+        // Then
+        for (var group : GROUPS) {
+            awaitProblem(
+                    "raft-log-diverged",
+                    "node 1: the leader of " + group + " lacks.*takhin recover force.*takhin server reset --force");
+        }
+        writes.write(5);
+        if (returnsToThem) {
+            steps.recover(1);
+            cluster.awaitHealthy();
+            writes.assertPresent(0, 1);
+        } else {
+            steps.reset(1);
+            cluster.awaitHealthy();
+            writes.assertPresent(0, 2, 3, 4, 5);
+        }
+    }
+
+    @Test
+    void snapshotCreateFreesTheRaftLog() throws Exception {
+        // Given
+        form(3);
+        writes.produce(Collections.nCopies(60, "x".repeat(1_000_000)));
+        writes.awaitCommitted();
+        long before = raftBytes(1);
+
+        // When
+        cluster.call(1, AdminMethods.SNAPSHOT_CREATE, new SnapshotCreate.Request("", false));
+
+        // Then: only the open segment is left
+        assertTrue(before > 60_000_000, before + " bytes");
+        for (int id : cluster.ids()) {
+            assertTrue(raftBytes(id) < 20_000_000, raftBytes(id) + " bytes");
+        }
+    }
+
+    private long raftBytes(int id) throws IOException {
+        try (var files = Files.walk(cluster.data(id).resolve("raft"))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    /** Waits until every running node is unhealthy with a problem that contains a regular expression. */
+    private void awaitProblem(String code, String expression) {
+        var expected = Pattern.compile(expression).asPredicate();
+        for (int id : cluster.running()) {
+            cluster.await("node " + id + " reports " + expression, () -> expected.test(cluster.problems(id, code)));
+            assertFalse(cluster.health(id).healthy());
+        }
+    }
+
+    private void emptyOpenSegments(int id) throws IOException {
+        for (var group : GROUPS) {
+            Files.write(openSegment(id, group), new byte[0]);
+        }
+    }
+
+    private Path openSegment(int id, String group) throws IOException {
+        try (var files = Files.newDirectoryStream(cluster.raftLog(id, group), "log_inprogress_*")) {
+            return files.iterator().next();
+        }
+    }
+}
