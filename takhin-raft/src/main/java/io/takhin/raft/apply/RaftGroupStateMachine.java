@@ -315,7 +315,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
             LOG.atWarn()
                     .addKeyValue("group", id)
                     .addKeyValue("leader", leader.id())
-                    .setCause(e)
+                    .addKeyValue("reason", e)
                     .log("The leader's snapshot can't be copied; the copy resumes with the leader's"
                             + " next notification");
             throw new CompletionException("the leader's snapshot can't be copied", e);

@@ -65,18 +65,26 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
                 throw new IOException("the Raft log of group " + ids.name(id) + " in " + directory
                         + " can't be opened; the daemon's log has the reason");
             }
-            throw new TakhinException(AdminError.of(
-                            ErrorCode.REFUSED,
-                            "the Raft log of group " + ids.name(id) + " is missing in " + directory
-                                    + ": entries that this node acknowledged may be lost, so it must not vote")
-                    .withHint("put " + directory + " back; if it is lost: " + NodeFiles.nextStep(options.directory())));
+            throw missing(id);
         }
+    }
+
+    private TakhinException missing(UUID id) {
+        var directory = directory().resolve(id.toString());
+        return new TakhinException(AdminError.of(
+                        ErrorCode.REFUSED,
+                        "the Raft log of group " + ids.name(id) + " is missing in " + directory
+                                + ": entries that this node acknowledged may be lost, so it must not vote")
+                .withHint("put " + directory + " back; if it is lost: " + NodeFiles.nextStep(options.directory())));
     }
 
     @Override
     public List<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException {
         if (!Files.exists(directory().resolve(group.toString()))) {
-            // It is created later, or reported as missing.
+            if (isFormed()) {
+                // Before the partition logs are opened, which drops their records after the snapshot.
+                throw missing(group);
+            }
             return List.of();
         }
         var snapshots = snapshotDirectory(ids.name(group));
