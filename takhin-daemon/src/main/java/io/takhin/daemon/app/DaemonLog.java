@@ -6,6 +6,8 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.takhin.common.config.LoggingConfig;
 import io.takhin.common.config.LoggingConfig.Format;
 import java.io.PrintStream;
@@ -47,6 +49,7 @@ final class DaemonLog {
         context.getLogger("io.takhin").setLevel(level);
         context.getLogger("takhin.audit").setLevel(Level.INFO);
         if (level.isGreaterOrEqual(Level.INFO)) {
+            appender.addFilter(new WithoutEarlyRequests());
             // These log an error for each lock of a former leader, and for each request about a missing share group.
             context.getLogger("kafka.server.share.SharePartition").setLevel(Level.OFF);
             context.getLogger("org.apache.kafka.coordinator.share.ShareCoordinatorShard")
@@ -59,6 +62,7 @@ final class DaemonLog {
         var recent = new RecentLog(encoder);
         recent.setContext(context);
         recent.setName("recent");
+        appender.getCopyOfAttachedFiltersList().forEach(recent::addFilter);
         recent.start();
         root.addAppender(recent);
         return recent;
@@ -90,5 +94,18 @@ final class DaemonLog {
         encoder.setPattern(PATTERN);
         encoder.start();
         return encoder;
+    }
+
+    /** Ratis logs an error for each request to a replica that is starting or closing, which its sender just repeats. */
+    private static final class WithoutEarlyRequests extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            var cause = event.getThrowableProxy();
+            return cause != null
+                            && event.getLoggerName().startsWith("org.apache.ratis.")
+                            && cause.getClassName().endsWith(".ServerNotReadyException")
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.raft.peer.PeerIdentity;
 import java.util.HashMap;
 import java.util.Map;
@@ -100,8 +101,7 @@ final class MemberProcesses {
             var lost = lost(had, peer.lastEntries());
             if (lost.isPresent()) {
                 refusal.set("node " + peer.nodeId() + " at " + peer.address() + " returned with an older disk: it has "
-                        + lost.get() + "; put its disk back, or run takhin remove-server " + peer.nodeId()
-                        + ", which checks that the other nodes have everything, and add it again");
+                        + lost.get() + "; put its disk back, or, " + NodeFiles.nextStepOfPeer());
                 return known;
             }
             return processOf(peer, had);
