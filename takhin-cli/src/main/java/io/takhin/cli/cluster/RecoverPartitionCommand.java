@@ -106,6 +106,9 @@ public record RecoverPartitionCommand(Clients clients) implements Command {
                         ? ""
                         : ", including records of " + Text.count(loss.lostTransactions(), "transaction")
                                 + " whose outcome is lost")
+                + (loss.revivedBefore() == 0
+                        ? ""
+                        : ", possibly bringing back keys that were deleted before offset " + loss.revivedBefore())
                 + (loss.unverifiedOffsets() == 0
                         ? ""
                         : ", keeping " + Text.count(loss.unverifiedOffsets(), "offset")

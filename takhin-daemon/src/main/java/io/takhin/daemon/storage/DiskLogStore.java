@@ -9,7 +9,9 @@ import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.PartitionTable;
@@ -415,9 +417,11 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public ByteBuffer validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
+    public CopiedBatches validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
         var slot = logs.get(partition);
-        return slot == null ? ByteBuffer.allocate(0) : new LogRepairs(slot).validBatches(offset, bytesMax);
+        return slot == null
+                ? new CopiedBatches(ByteBuffer.allocate(0), Expirations.NONE)
+                : new LogRepairs(slot).validBatches(offset, bytesMax);
     }
 
     @Override

@@ -7,7 +7,9 @@ import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -158,6 +160,11 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
     }
 
     @Override
+    public void appendCopied(CopiedBatches batches) throws IOException {
+        change(_ -> false, log -> log.appendCopied(batches));
+    }
+
+    @Override
     public void appendHidden(ByteBuffer stamped) throws IOException {
         change(_ -> false, log -> {
             log.append(stamped, false);
@@ -212,7 +219,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
     @Override
     public Optional<LogDigest> digest(LogDigest.Range range, BooleanSupplier abandoned) throws IOException {
         boolean compacted =
-                isCompacted() || (mayHaveGaps() && slot.visit(Log::manifest).cleanedOffset() > 0);
+                isCompacted() || (hasGaps() && slot.visit(Log::manifest).cleanedOffset() > 0);
         return slot.store().hasher().digest(this, compacted, range, abandoned);
     }
 
@@ -226,10 +233,8 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
         return slot.damage();
     }
 
-    @Override
-    public boolean mayHaveGaps() {
-        return isCompacted()
-                || peek(view -> view.manifest().hasGaps(), LogSummary::hasGaps).orElse(true);
+    private boolean hasGaps() {
+        return peek(view -> view.manifest().hasGaps(), LogSummary::hasGaps).orElse(true);
     }
 
     @Override
@@ -238,8 +243,8 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
     }
 
     @Override
-    public long deleteRetentionMs() {
-        return slot.config().deleteRetentionMs;
+    public Expirations holdExpirations() throws IOException {
+        return slot.use(Log::holdExpirations);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.takhin.daemon.storage;
 
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -28,8 +29,7 @@ record LogRepairs(LogSlot slot) {
             }
             return manifest.isEmpty() || manifest.get().hasGaps() || slot.config().compact
                     ? OptionalInt.empty()
-                    : OptionalInt.of(
-                            LogRebuild.repair(files, manifest.get(), target(offsets, LostOffsets.NONE, false), source));
+                    : LogRebuild.repair(files, manifest.get(), target(offsets, LostOffsets.NONE, false), source);
         });
     }
 
@@ -73,7 +73,7 @@ record LogRepairs(LogSlot slot) {
                 slot::isRemoved);
     }
 
-    ByteBuffer validBatches(long offset, int bytesMax) throws IOException {
+    CopiedBatches validBatches(long offset, int bytesMax) throws IOException {
         return slot.examine(
                 (files, manifest) -> IntactBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
     }

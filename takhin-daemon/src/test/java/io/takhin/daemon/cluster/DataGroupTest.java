@@ -178,7 +178,7 @@ class DataGroupTest {
                 return leader.answer(ByteBuffer.wrap(query));
             }
         };
-        assertThrows(IOException.class, () -> follower.install(5, snapshot, dying, 0));
+        assertThrows(IOException.class, () -> follower.install(5, snapshot, dying));
 
         // When: a new leader sends the entries themselves
         follower.abandonInstall();
@@ -203,7 +203,7 @@ class DataGroupTest {
         append(leader, 4, Records.idempotent(7, 0, 2, "three"));
 
         // When
-        follower.install(4, leader.capture().body(), query -> leader.answer(ByteBuffer.wrap(query)), 0);
+        follower.install(4, leader.capture().body(), query -> leader.answer(ByteBuffer.wrap(query)));
 
         // Then
         assertArrayEquals(bytes("leader"), bytes("follower"));
@@ -222,15 +222,11 @@ class DataGroupTest {
         append(leader, 4, Records.batchAt(5, "three"));
 
         // When
-        follower.install(
-                4,
-                leader.capture().body(),
-                query -> {
-                    var answer = leader.answer(ByteBuffer.wrap(query));
-                    assertTrue(answer.length <= LargeBatch.MESSAGE_BYTES_MAX);
-                    return answer;
-                },
-                0);
+        follower.install(4, leader.capture().body(), query -> {
+            var answer = leader.answer(ByteBuffer.wrap(query));
+            assertTrue(answer.length <= LargeBatch.MESSAGE_BYTES_MAX);
+            return answer;
+        });
 
         // Then
         assertArrayEquals(bytes("leader"), bytes("follower"));
@@ -248,7 +244,7 @@ class DataGroupTest {
         command(leader, 4, new DataCommand.Trim(TOPIC.id(), 0, 2));
 
         // When
-        follower.install(4, leader.capture().body(), query -> leader.answer(ByteBuffer.wrap(query)), 0);
+        follower.install(4, leader.capture().body(), query -> leader.answer(ByteBuffer.wrap(query)));
 
         // Then
         assertArrayEquals(bytes("leader"), bytes("follower"));
@@ -267,7 +263,7 @@ class DataGroupTest {
         leader.capture().durable();
 
         // When
-        follower.install(2, lent, query -> leader.answer(ByteBuffer.wrap(query)), 0);
+        follower.install(2, lent, query -> leader.answer(ByteBuffer.wrap(query)));
         command(follower, 3, new DataCommand.DropTopic(TOPIC.id(), 9));
         var late = append(follower, 4, Records.batchAt(5, "two"));
 

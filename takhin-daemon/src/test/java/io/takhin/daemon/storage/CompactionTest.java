@@ -12,14 +12,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +97,36 @@ class CompactionTest {
         assertEquals(kept, read);
         assertEquals("59=later19", valuesFrom(log, 0).getLast());
         assertFalse(valuesFrom(log, 0).contains("38=value38"));
+    }
+
+    @Test
+    void noMarkerExpiresWhileTheLogIsCopied() throws Exception {
+        // Given
+        var log = store.store().replica(topic.partition(0)).orElseThrow();
+        log.appendCommitted(TestStore.marker(7, ControlRecordType.ABORT).putLong(0, 40));
+        appendAndCompact();
+        store.time.advanceMs(Duration.ofDays(2).toMillis());
+
+        // When
+        var _ = log.holdExpirations();
+        appendAndCompact();
+
+        // Then
+        assertEquals(Expirations.NONE, log.holdExpirations());
+
+        // When
+        store.time.advanceMs(Duration.ofMinutes(1).toMillis());
+        appendAndCompact();
+
+        // Then
+        assertEquals(Expirations.at(40), log.holdExpirations());
+    }
+
+    private void appendAndCompact() throws Exception {
+        for (int n = 0; n < 10; n++) {
+            append(store.log(topic), keyed(store.time.milliseconds(), "key0", "later" + n));
+        }
+        store.store().maintenance().compact();
     }
 
     @Test

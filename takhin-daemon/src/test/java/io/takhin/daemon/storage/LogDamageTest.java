@@ -17,6 +17,8 @@ import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.ActiveProducer;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;
@@ -229,8 +231,8 @@ class LogDamageTest {
         Files.delete(store.segments(topic).getFirst());
         store.reopen();
         var offsets = new OffsetRange(0, BATCHES);
-        List<ReplicaStore.Batches> others =
-                List.of(offset -> batch("value" + Math.max(1, offset)).putLong(0, Math.max(1, offset)));
+        List<ReplicaStore.Batches> others = List.of(offset -> new CopiedBatches(
+                batch("value" + Math.max(1, offset)).putLong(0, Math.max(1, offset)), Expirations.NONE));
         var obstacle = Files.createDirectory(store.directory(topic).resolve("manifest.tmp"));
         assertThrows(IOException.class, () -> store.store().salvage(topic, topic.partition(0), offsets, others, false));
         Files.delete(obstacle);
@@ -239,7 +241,7 @@ class LogDamageTest {
         var loss = store.store().salvage(topic, topic.partition(0), offsets, others, false);
 
         // Then
-        assertEquals(new LogLoss(1, List.of(new OffsetRange(0, 1)), 0, 0), loss);
+        assertEquals(new LogLoss(1, List.of(new OffsetRange(0, 1)), 0, 0, 0), loss);
         assertEquals(written.subList(1, BATCHES), everything());
         assertEquals(Map.of(), store.store().damages());
         store.close();
@@ -292,7 +294,7 @@ class LogDamageTest {
         var loss = store.store().salvage(own, own.partition(0), new OffsetRange(0, 1), List.of(), false);
 
         // Then
-        assertEquals(new LogLoss(1, List.of(new OffsetRange(0, 1)), 0, 0), loss);
+        assertEquals(new LogLoss(1, List.of(new OffsetRange(0, 1)), 0, 0, 0), loss);
         assertEquals(List.of(), TestStore.valuesFrom(store.log(own), 0));
     }
 

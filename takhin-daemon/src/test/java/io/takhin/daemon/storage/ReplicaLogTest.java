@@ -6,7 +6,6 @@ import static io.takhin.daemon.storage.TestStore.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -234,7 +233,7 @@ class ReplicaLogTest {
         // Then
         try (var store = open(List.of(TOPIC))) {
             assertEquals(8, log(store).endOffset());
-            assertTrue(log(store).mayHaveGaps());
+
             log(store).revertTo(8);
             assertEquals(List.of("0=a", "7=b"), read(store, 0));
         }

@@ -249,12 +249,7 @@ class RestingLogsTest {
     private List<Object> answers(ReplicaLog log) throws IOException {
         boolean rests = ((LazyLog) log).slot().ifOpen().isEmpty();
         var answers = new ArrayList<Object>(List.of(
-                log.startOffset(),
-                log.endOffset(),
-                log.highWatermark(),
-                log.lastStableOffset(),
-                log.sizeBytes(),
-                log.mayHaveGaps()));
+                log.startOffset(), log.endOffset(), log.highWatermark(), log.lastStableOffset(), log.sizeBytes()));
         var requests = new ArrayList<Callable<Object>>();
         for (var isolation : Isolation.values()) {
             requests.add(() -> log.offsetAt(new OffsetQuery.Latest(isolation)));

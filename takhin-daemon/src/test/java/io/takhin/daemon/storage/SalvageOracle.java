@@ -86,7 +86,7 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
         return item.isMarker() && item.timestampMs() == 0;
     }
 
-    private static ModelLog read(ReplicaLog replica) throws IOException {
+    static ModelLog read(ReplicaLog replica) throws IOException {
         var found = new ModelLog(replica.startOffset(), List.of());
         while (found.endOffset() < replica.endOffset()) {
             var outcome = replica.read(new ReadRequest(found.endOffset(), 1 << 20, true, Isolation.READ_UNCOMMITTED));

@@ -38,9 +38,13 @@ final class SimulatedNode implements Time {
     private long nowMs = 1_700_000_000_000L;
 
     SimulatedNode(long seed) throws IOException {
+        this(seed, true);
+    }
+
+    SimulatedNode(long seed, boolean mayBeStandalone) throws IOException {
         // The first numbers of neighbouring seeds would be similar.
         random = new Random(new SplittableRandom(seed).nextLong());
-        standalone = random.nextBoolean();
+        standalone = random.nextBoolean() && mayBeStandalone;
         DurableFiles.createDirectories(meta);
     }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OffsetQuery;
@@ -321,10 +323,12 @@ final class SimulatedPartition {
     }
 
     private static ReplicaStore.Batches peer(List<ModelBatch> has) {
-        return offset -> ModelBatch.join(has.stream()
-                .filter(batch -> batch.endOffset() > offset)
-                .limit(20)
-                .toList());
+        return offset -> new CopiedBatches(
+                ModelBatch.join(has.stream()
+                        .filter(batch -> batch.endOffset() > offset)
+                        .limit(20)
+                        .toList()),
+                Expirations.NONE);
     }
 
     private void salvage() throws IOException {

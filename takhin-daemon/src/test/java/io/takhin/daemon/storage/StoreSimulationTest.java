@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Crashes, a full disk, and faults in indexes, the partition table or other logs are never reported as damage.
  *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
  *       record, and leaves the same as an intact replica that gives up those offsets.
+ *   <li>A log with batches of replicas that compact independently has the true outcome of each transaction, and the
+ *       true value of each key unless a salvage has said otherwise.
  * </ul>
  *
  * <p>Each of the {@link Seeds} is one history.
@@ -76,6 +78,18 @@ class StoreSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void logsEqualTheirModelOrReportDamage() {
         Seeds.byDefault(151, 1200).forEach(seed -> new StoreSimulation(seed).run());
+    }
+
+    @Test
+    void logsFromSeveralReplicasShowTheTrueHistory() {
+        new Seeds(1, 100).forEach(seed -> new MixedReplicas(seed).run());
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void manyLogsFromSeveralReplicasShowTheTrueHistory() {
+        Seeds.byDefault(101, 2000).forEach(seed -> new MixedReplicas(seed).run());
     }
 
     @Test

@@ -346,8 +346,7 @@ public final class AppliedState {
     private LogPosition install(Snapshot snapshot, RaftGroupMachine.Source leader) throws IOException {
         if (installing || snapshot.at().index() > last.index()) {
             installing = true;
-            long ageMs = System.currentTimeMillis() - snapshotter.newestMs();
-            machine.install(snapshot.at().index(), snapshot.body(), leader, ageMs);
+            machine.install(snapshot.at().index(), snapshot.body(), leader);
             installing = false;
             parts.close();
             // The machine already has this state, even if its snapshot could not be written.

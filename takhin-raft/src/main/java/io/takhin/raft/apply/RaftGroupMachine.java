@@ -41,10 +41,8 @@ public interface RaftGroupMachine {
     /**
      * Replaces the state by {@code body} and copies the data that it refers to from the leader. After an exception the
      * state is incomplete, until another call resumes the installation or {@link #abandonInstall} ends it.
-     *
-     * @param ageMs how old the present state is at most, in ms
      */
-    void install(long index, byte[] body, Source leader, long ageMs) throws IOException;
+    void install(long index, byte[] body, Source leader) throws IOException;
 
     /** Restores the state from before an incomplete {@link #install}; the next entry follows that state. */
     void abandonInstall() throws IOException;

@@ -53,7 +53,10 @@ public final class ClusterRecoverPartition {
             long unverifiedOffsets,
 
             @Doc("The number of transactions whose records are given up because their outcome is lost.")
-            int lostTransactions) {
+            int lostTransactions,
+
+            @Doc("Keys that were deleted before this offset may have a value again, from another replica; 0 if none.")
+            long revivedBefore) {
 
         /** Copies the list. */
         public Loss {

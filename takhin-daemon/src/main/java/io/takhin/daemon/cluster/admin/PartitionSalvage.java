@@ -49,6 +49,7 @@ record PartitionSalvage(
 
     private static final Comparator<LogLoss> LEAST = Comparator.comparingLong(LogLoss::lostOffsets)
             .thenComparingInt(LogLoss::lostTransactions)
+            .thenComparingLong(LogLoss::revivedBefore)
             .thenComparingLong(LogLoss::unverifiedOffsets);
 
     private record Replica(UUID group, RaftMember node, SalvageResult result) {

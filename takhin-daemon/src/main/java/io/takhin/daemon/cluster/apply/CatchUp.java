@@ -7,7 +7,10 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.MissedDeletionsException;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.RecordSlice;
@@ -16,6 +19,7 @@ import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /**
  * Copies the records that this node's log of one partition lacks from another replica, up to the end offset that a
@@ -23,11 +27,12 @@ import java.nio.ByteBuffer;
  * That replica is the <em>source</em>: the leader in the first case, and any other member in the second.
  *
  * <p>Partition logs contain only committed records, so two replicas never disagree about an offset, and there is
- * nothing to compare. {@link #run} first aligns the local log: it truncates records beyond the snapshot's end, and
- * empties a log that ends before the first offset still needed. It then requests chunks of whole batches from the local
- * end offset on, verifies the checksum of each chunk, and appends the batches that start before the snapshot's end. A
- * batch that is too large for one message is fetched in parts, which the chunk's checksum does not cover. Finally it
- * trims the log to the snapshot's start offset.
+ * nothing to compare. But each chunk has the source's {@link Expirations}, and the local log may refuse it.
+ * {@link #run} first aligns the local log: it truncates records beyond the snapshot's end, and empties a log that ends
+ * before the first offset still needed. It then requests chunks of whole batches from the local end offset on, verifies
+ * the checksum of each chunk, and appends the batches that start before the snapshot's end. A batch that is too large
+ * for one message is fetched in parts, which the chunk's checksum does not cover. Finally it trims the log to the
+ * snapshot's start offset.
  *
  * <p>The local end offset is the only progress that is kept, so an interrupted copy resumes where it stopped. On return
  * the log ends exactly at the snapshot's end offset, because the Raft log continues from there. That holds even if the
@@ -42,7 +47,7 @@ import java.nio.ByteBuffer;
 record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
     /** Maximum size of one request's records. */
-    private static final int CHUNK_BYTES = 4 << 20;
+    private static final int CHUNK_BYTES = LargeBatch.PART_BYTES;
 
     private static final int CRC_BYTES = 4;
 
@@ -93,7 +98,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
      */
     void requireReadable(PartitionState snapshotState) throws IOException {
         for (long offset = firstOffset(snapshotState); offset < snapshotState.endOffset(); ) {
-            var chunk = records(offset);
+            var chunk = records(offset).bytes();
             if (!chunk.hasRemaining()) {
                 throw new IOException("the peer has no records of partition " + partition + " at offset " + offset);
             }
@@ -102,12 +107,11 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         }
     }
 
-    /**
-     * Empties a log, so that {@link #run} copies all records. Throws and leaves the log unchanged if the source is
-     * unreachable, or its replica is offline or has moved.
-     */
-    void empty(ReplicaLog log, PartitionState snapshotState) throws IOException {
+    /** Replaces all records of a log by those of the source, unless that can't read all of its own. */
+    void replace(ReplicaLog log, PartitionState snapshotState) throws IOException {
+        requireReadable(snapshotState);
         log.resetTo(firstOffset(snapshotState));
+        run(log, snapshotState);
     }
 
     /**
@@ -115,6 +119,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
      * lacks. Blocks until it is done. After a failure the log keeps what was copied, and another call resumes there.
      *
      * @throws UnreachableException if a request to the source fails
+     * @throws MissedDeletionsException if the caller has to {@link #replace} the records
      */
     void run(ReplicaLog log, PartitionState snapshotState) throws IOException {
         if (log.endOffset() > snapshotState.endOffset()) {
@@ -161,7 +166,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
     private void copy(ReplicaLog log, long endOffset) throws IOException {
         long from = log.endOffset();
-        var chunk = records(from);
+        var copied = records(from);
+        var chunk = copied.bytes();
         int start = chunk.position();
         int limit = start;
         if (chunk.hasRemaining() && chunk.getLong(start) < from && log.startOffset() == from) {
@@ -174,62 +180,65 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
                 limit = header.position() + header.sizeBytes();
             }
         }
+        log.appendCopied(new CopiedBatches(chunk.duplicate().limit(limit), copied.expirations()));
         if (limit == start && chunk.hasRemaining()) {
             // Compaction on the source has removed all remaining records before the snapshot's end.
             log.skipTo(endOffset);
-            return;
         }
-        log.appendCommitted(chunk.limit(limit));
         if (log.endOffset() <= from) {
             throw new IOException("the peer has no records of partition " + partition + " at offset " + from);
         }
     }
 
     /** Fetches whole batches from an offset on, and verifies the checksum of the chunk. */
-    ByteBuffer records(long from) throws IOException {
-        var chunk =
-                chunk(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES), from);
-        var large = LargeBatch.startedBy(chunk);
-        return large.isPresent() ? rest(large.get(), from) : chunk.slice();
+    CopiedBatches records(long from) throws IOException {
+        return completed(
+                chunk(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES), from),
+                position -> new ReplicaQuery.BatchPart(partition.topicId(), partition.partition(), from, position));
     }
 
     /** The valid batches of a replica that may be damaged. */
     ReplicaStore.Batches validRecords() {
         return new ReplicaStore.Batches() {
             @Override
-            public ByteBuffer from(long offset) throws IOException {
+            public CopiedBatches from(long offset) throws IOException {
                 return validChunk(offset, false);
             }
 
             @Override
             public ByteBuffer unverifiedFrom(long offset) throws IOException {
-                return validChunk(offset, true);
+                return validChunk(offset, true).bytes();
             }
         };
     }
 
-    private ByteBuffer validChunk(long from, boolean unverified) throws IOException {
-        return chunk(new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from, unverified), from)
-                .slice();
+    private CopiedBatches validChunk(long from, boolean unverified) throws IOException {
+        IntFunction<ReplicaQuery> request = position ->
+                new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from, unverified, position);
+        return completed(chunk(request.apply(0), from), request);
     }
 
-    private ByteBuffer chunk(ReplicaQuery request, long from) throws IOException {
+    private CopiedBatches chunk(ReplicaQuery request, long from) throws IOException {
         var chunk = ByteBuffer.wrap(query(request));
         int crc = chunk.getInt();
         if (crc != Checksums.crc32c(chunk)) {
             throw new IOException(
                     "the copy of partition " + partition + " from offset " + from + " failed its checksum");
         }
-        return chunk;
+        var expirations = new Expirations(chunk.getLong(), chunk.getLong());
+        return new CopiedBatches(chunk.slice(), expirations);
     }
 
-    /** Fetches the remaining parts of a batch whose start a chunk contained, and returns the whole batch. */
-    private ByteBuffer rest(LargeBatch large, long offset) throws IOException {
+    /** Fetches the remaining parts, by their positions, if a chunk has only the start of a batch. */
+    private CopiedBatches completed(CopiedBatches chunk, IntFunction<ReplicaQuery> part) throws IOException {
+        var large = LargeBatch.startedBy(chunk.bytes());
+        if (large.isEmpty()) {
+            return chunk;
+        }
         while (true) {
-            var batch = large.add(query(
-                    new ReplicaQuery.BatchPart(partition.topicId(), partition.partition(), offset, large.position())));
+            var batch = large.get().add(query(part.apply(large.get().position())));
             if (batch.isPresent()) {
-                return batch.get();
+                return new CopiedBatches(batch.get(), chunk.expirations());
             }
         }
     }
@@ -252,20 +261,37 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
                         .array();
             }
             if (query instanceof ReplicaQuery.Records(var id, var number, var offset, var bytesMax)) {
-                return framed(LargeBatch.start(
-                        read(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES))));
+                return records(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES));
             }
-            if (query instanceof ReplicaQuery.ValidRecords(var id, var number, var offset, var unverified)) {
+            if (query
+                    instanceof
+                    ReplicaQuery.ValidRecords(var id, var number, var offset, var unverified, var position)) {
                 var partition = new PartitionId(id, number);
-                return framed(
-                        unverified
-                                ? replicas.store().unverifiedBatches(partition, offset, CHUNK_BYTES)
-                                : replicas.store().validBatches(partition, offset, CHUNK_BYTES));
+                var found = unverified
+                        ? new CopiedBatches(
+                                replicas.store().unverifiedBatches(partition, offset, CHUNK_BYTES),
+                                Expirations.unknown(0))
+                        : replicas.store().validBatches(partition, offset, CHUNK_BYTES);
+                var part = LargeBatch.part(found.bytes(), position);
+                return position == 0
+                        ? framed(part, found.expirations())
+                        : ByteBuffer.allocate(part.remaining()).put(part).array();
             }
             if (query instanceof ReplicaQuery.BatchPart(var id, var number, var offset, var position)) {
                 return LargeBatch.part(read(online(new PartitionId(id, number)), offset, 1), position);
             }
             throw new IOException("unsupported request: " + query);
+        }
+
+        private static byte[] records(ReplicaLog log, long offset, int bytesMax) throws IOException {
+            while (true) {
+                var expirations = log.holdExpirations();
+                var records = LargeBatch.start(read(log, offset, bytesMax));
+                // A compaction that had begun before may have replaced a segment.
+                if (expirations.equals(log.holdExpirations())) {
+                    return framed(records, expirations);
+                }
+            }
         }
 
         private ReplicaLog online(PartitionId partition) throws IOException {
@@ -292,11 +318,13 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             };
         }
 
-        private static byte[] framed(ByteBuffer records) {
-            return ByteBuffer.allocate(CRC_BYTES + records.remaining())
-                    .putInt(Checksums.crc32c(records))
-                    .put(records)
-                    .array();
+        private static byte[] framed(ByteBuffer records, Expirations expirations) {
+            var chunk = ByteBuffer.allocate(CRC_BYTES + 2 * Long.BYTES + records.remaining())
+                    .putInt(0)
+                    .putLong(expirations.endOffset())
+                    .putLong(expirations.hash())
+                    .put(records);
+            return chunk.putInt(0, Checksums.crc32c(chunk.position(CRC_BYTES))).array();
         }
     }
 }

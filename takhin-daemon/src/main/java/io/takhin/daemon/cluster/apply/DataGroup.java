@@ -312,8 +312,8 @@ public final class DataGroup implements ClusterMachine {
     }
 
     @Override
-    public void install(long index, byte[] body, Source leader, long ageMs) throws IOException {
-        if (!copies.run(() -> installer.install(read(body).image(), copies.from(leader), ageMs))) {
+    public void install(long index, byte[] body, Source leader) throws IOException {
+        if (!copies.run(() -> installer.install(read(body).image(), copies.from(leader)))) {
             throw new IOException(ReplicaCopies.ENDED);
         }
     }

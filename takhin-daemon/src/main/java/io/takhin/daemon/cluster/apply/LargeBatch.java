@@ -42,6 +42,12 @@ public final class LargeBatch {
         return part;
     }
 
+    /** The same for complete batches in memory; at position 0 it is their {@link #start}. */
+    static ByteBuffer part(ByteBuffer batches, int position) {
+        int from = Math.clamp(position, 0, batches.limit());
+        return batches.slice(from, Math.min(PART_BYTES, batches.limit() - from));
+    }
+
     /** Begins a copy if a result of {@link #start} is only the start of a batch. */
     public static Optional<LargeBatch> startedBy(ByteBuffer start) throws IOException {
         long size = start.remaining() < BatchFormat.RECORDS ? 0 : BatchFormat.sizeAt(start, start.position());

@@ -292,7 +292,7 @@ public final class MetadataGroup implements ClusterMachine {
     }
 
     @Override
-    public void install(long index, byte[] body, Source leader, long ageMs) {
+    public void install(long index, byte[] body, Source leader) {
         load(index, body);
     }
 

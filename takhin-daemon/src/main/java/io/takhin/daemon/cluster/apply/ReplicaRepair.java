@@ -8,6 +8,7 @@ import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.daemon.port.log.MissedDeletionsException;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.SalvageRequest;
@@ -32,9 +33,6 @@ final class ReplicaRepair {
     private final Replicas replicas;
     private final ReplicaCopies copies;
     private final FaultHandler faults;
-
-    /** Whether the log was emptied to copy all records; a later attempt resumes that copy. */
-    private boolean emptied;
 
     /** How damage was removed, which is reported when the replica is online again; null if none was. */
     private @Nullable String repaired;
@@ -117,7 +115,6 @@ final class ReplicaRepair {
                 && replicas.offline().isReplicated(partition)
                 && !mayLose()) {
             // Older records of those keys are the newest ones again, and each replica has compacted others of them.
-            emptied = false;
             copy(placed.get().topic(), log, state, peers);
             log.flush();
         }
@@ -147,7 +144,6 @@ final class ReplicaRepair {
                             placed -> faults.replicaRepaired(placed.topic().name() + "-" + partition.partition(), how));
         }
         repaired = null;
-        emptied = false;
         target = null;
         replicas.offline().recovered(partition);
     }
@@ -215,6 +211,9 @@ final class ReplicaRepair {
         repaired = lost.lostOffsets() == 0
                 ? "no record is lost"
                 : "offsets without a valid copy, whose records are lost: " + lost.lostOffsets();
+        if (lost.revivedBefore() > 0) {
+            repaired += "; keys that were deleted before offset " + lost.revivedBefore() + " may be back";
+        }
     }
 
     private List<ReplicaStore.Batches> validBatches(List<RaftGroupMachine.Source> peers) {
@@ -245,7 +244,6 @@ final class ReplicaRepair {
                 if (replaced.isEmpty()) {
                     source.requireReadable(state);
                     replicas.store().empty(topic, partition);
-                    emptied = true;
                 }
                 repaired = replaced.orElse(0) == 0
                         ? "missing records were copied from another node"
@@ -259,8 +257,8 @@ final class ReplicaRepair {
     }
 
     /**
-     * Copies records that the Raft log does not have from another member. A compacted partition is copied completely,
-     * because the other replicas may have removed tombstones that this log has never seen.
+     * Copies records that the Raft log does not have from another member. All are copied if the log lacks none, or may
+     * have missed deletions.
      */
     private void copy(TopicState topic, ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers)
             throws IOException {
@@ -278,20 +276,24 @@ final class ReplicaRepair {
                 if (newest.get().has(partition)) {
                     source.requirePresent();
                 }
-                if (log.mayHaveGaps() && !emptied) {
-                    if (log.sizeBytes() > 0) {
-                        source.requireReadable(state);
-                    }
-                    source.empty(log, state);
-                    emptied = true;
+                if (log.endOffset() >= state.endOffset() || !extend(source, log, state)) {
+                    source.replace(log, state);
                 }
-                source.run(log, state);
                 return;
             } catch (IOException e) {
                 failure.addSuppressed(e);
             }
         }
         throw failure;
+    }
+
+    private static boolean extend(CatchUp source, ReplicaLog log, PartitionState state) throws IOException {
+        try {
+            source.run(log, state);
+            return true;
+        } catch (MissedDeletionsException e) {
+            return false;
+        }
     }
 
     private String advice(TopicState topic) {

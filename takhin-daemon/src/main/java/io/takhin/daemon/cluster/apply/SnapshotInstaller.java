@@ -2,8 +2,6 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.core.replica.PartitionState;
-import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.util.List;
@@ -36,14 +34,10 @@ final class SnapshotInstaller {
         this.signals = signals;
     }
 
-    /**
-     * Brings the partition logs and the image to the state {@code target}. {@code ageMs} is the age of this replica's
-     * own newest snapshot, an upper bound for how long it has been away.
-     */
-    void install(DataGroupImage target, RaftGroupMachine.Source leader, long ageMs) throws IOException {
+    /** Brings the partition logs and the image to the state {@code target}. */
+    void install(DataGroupImage target, RaftGroupMachine.Source leader) throws IOException {
         var known = newest.get();
-        boolean resumed = beforeInstall != null;
-        if (!resumed) {
+        if (beforeInstall == null) {
             beforeInstall = known;
         }
         replace(target);
@@ -55,29 +49,12 @@ final class SnapshotInstaller {
         // recovered, so it is emptied.
         own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
 
-        if (!resumed) {
-            own.stream()
-                    .filter(known::has)
-                    .forEach(id -> replicas.run(id, log -> refuseOutdated(log, target.partition(id), ageMs)));
-        }
         for (var id : own) {
             copy(id, target, leader);
         }
         publish.accept(target);
         beforeInstall = null;
         target.partitions().forEach(signals::fire);
-    }
-
-    /**
-     * Takes a compacted partition offline if the records that it lacks may have included tombstones that are gone
-     * everywhere. {@link ReplicaRecovery} then copies all its records.
-     */
-    private static void refuseOutdated(ReplicaLog log, PartitionState target, long ageMs) throws IOException {
-        // Half of the time is left for the copy and for differences between clocks.
-        if (log.endOffset() < target.endOffset() && log.mayHaveGaps() && ageMs > log.deleteRetentionMs() / 2) {
-            throw new IOException("its records are copied again, because this node was away for so long that it may"
-                    + " have missed deletions");
-        }
     }
 
     /** Drops topics that are not in another image, and opens those that are. */

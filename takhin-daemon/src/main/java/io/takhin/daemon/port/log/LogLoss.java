@@ -12,14 +12,17 @@ import java.util.List;
  * @param unverifiedOffsets the number of offsets whose batches are kept because of their own CRC, although no manifest
  *     confirms that they belong there
  * @param lostTransactions the number of transactions whose records are given up because their outcome is lost
+ * @param revivedBefore keys that were deleted before this offset may have a value again, see {@link Expirations}; 0 if
+ *     none
  */
-public record LogLoss(long lostOffsets, List<OffsetRange> lost, long unverifiedOffsets, int lostTransactions) {
+public record LogLoss(
+        long lostOffsets, List<OffsetRange> lost, long unverifiedOffsets, int lostTransactions, long revivedBefore) {
 
     /** Maximum size of {@link #lost}. */
     public static final int RANGES_MAX = 10_000;
 
     /** Nothing is lost. */
-    public static final LogLoss NONE = new LogLoss(0, List.of(), 0, 0);
+    public static final LogLoss NONE = new LogLoss(0, List.of(), 0, 0, 0);
 
     /** Copies the list. */
     public LogLoss {
@@ -31,6 +34,7 @@ public record LogLoss(long lostOffsets, List<OffsetRange> lost, long unverifiedO
         return lostOffsets <= accepted.lostOffsets
                 && unverifiedOffsets <= accepted.unverifiedOffsets
                 && lostTransactions <= accepted.lostTransactions
+                && revivedBefore <= accepted.revivedBefore
                 && lost.stream()
                         .allMatch(range -> accepted.lost.stream()
                                 .anyMatch(known -> known.startOffset() <= range.startOffset()

@@ -32,6 +32,15 @@ public interface ReplicaLog extends PartitionLog {
      */
     void appendCommitted(ByteBuffer stamped) throws IOException;
 
+    /**
+     * Like {@link #appendCommitted}, for the batches of another replica. Without any, it prepares a {@link #skipTo}.
+     *
+     * @throws MissedDeletionsException if they must not follow this log's records; nothing is changed then
+     */
+    default void appendCopied(CopiedBatches batches) throws IOException {
+        appendCommitted(batches.bytes());
+    }
+
     /** Like {@link #appendCommitted}, but readers do not see the batches before {@link #advanceHighWatermark}. */
     void appendHidden(ByteBuffer stamped) throws IOException;
 
@@ -65,21 +74,13 @@ public interface ReplicaLog extends PartitionLog {
      */
     long retentionPoint(long nowMs);
 
-    /**
-     * Whether offsets may be missing because the topic is or was compacted. Replicas are compacted at different times,
-     * so two replicas that have applied the same entries can have different bytes, but have the same newest record for
-     * each key.
-     */
-    boolean mayHaveGaps();
-
     /** Whether the topic's cleanup.policy includes compact. */
     boolean isCompacted();
 
-    /**
-     * How long compaction keeps tombstones and the ends of transactions, in ms. A replica that has copied nothing for
-     * longer may lack some that no other replica has any more.
-     */
-    long deleteRetentionMs();
+    /** What a copy of this log lacks. Nothing more expires for a while after each call, so that the copy can end. */
+    default Expirations holdExpirations() throws IOException {
+        return Expirations.NONE;
+    }
 
     /**
      * Validated batches.

@@ -64,7 +64,7 @@ public interface ReplicaStore extends LogStore {
     @FunctionalInterface
     interface Batches {
         /** Complete batches, of which the first one is the first to end after this offset. */
-        ByteBuffer from(long offset) throws IOException;
+        CopiedBatches from(long offset) throws IOException;
 
         /** The same with the {@link ReplicaStore#unverifiedBatches}, which only a salvage uses. */
         default ByteBuffer unverifiedFrom(long offset) throws IOException {
@@ -123,8 +123,8 @@ public interface ReplicaStore extends LogStore {
      * Reads the first valid batches that end after an offset from the files of a log, which may be damaged and closed:
      * one, and otherwise at most {@code bytesMax} bytes. Empty if there is none. May scan a whole segment.
      */
-    default ByteBuffer validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
-        return ByteBuffer.allocate(0);
+    default CopiedBatches validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
+        return new CopiedBatches(ByteBuffer.allocate(0), Expirations.NONE);
     }
 
     /** Like {@link #validBatches}, but also with batches that only their own CRC confirms, and not the manifest. */

@@ -39,7 +39,8 @@ public record SalvageRequest(TopicState topic, PartitionId partition, boolean dr
                                 .map(range -> new OffsetRange(range.first(), range.last() + 1))
                                 .toList(),
                         loss.unverifiedOffsets(),
-                        loss.lostTransactions());
+                        loss.lostTransactions(),
+                        loss.revivedBefore());
         return new SalvageRequest(topic, topic.partition(request.partition()), request.dryRun(), accepted);
     }
 
@@ -82,7 +83,11 @@ public record SalvageRequest(TopicState topic, PartitionId partition, boolean dr
                 topic.name(),
                 partition.partition(),
                 new ClusterRecoverPartition.Loss(
-                        loss.lostOffsets(), ranges, loss.unverifiedOffsets(), loss.lostTransactions()),
+                        loss.lostOffsets(),
+                        ranges,
+                        loss.unverifiedOffsets(),
+                        loss.lostTransactions(),
+                        loss.revivedBefore()),
                 unreachable);
     }
 }

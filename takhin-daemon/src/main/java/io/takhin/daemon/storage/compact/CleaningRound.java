@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.compact;
 
 import io.takhin.common.record.BatchBuffers;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogView;
 import io.takhin.daemon.storage.segment.BatchBytes;
@@ -42,6 +43,9 @@ final class CleaningRound {
     private final BufferSupplier buffers = BufferSupplier.create();
     private long firstOversized = Long.MAX_VALUE;
 
+    /** What the segment that is being written lacks. */
+    private Expirations expired = Expirations.NONE;
+
     /**
      * The result.
      *
@@ -67,12 +71,13 @@ final class CleaningRound {
         long end = newest.latestOffset() + 1;
         var transactions = Transactions.NONE;
         for (var group : groups(end)) {
+            expired = Expirations.NONE;
             var compacted = rewrite(group, transactions);
             transactions = compacted.after();
             long cleaned = compacted.endOffset() >= end
                     ? Math.min(end, firstOversized)
                     : view.manifest().cleanedOffset();
-            if (!log.replace(compacted, cleaned)) {
+            if (!log.replace(compacted, cleaned, expired)) {
                 throw new CancellationException();
             }
         }
@@ -175,12 +180,14 @@ final class CleaningRound {
             return;
         }
         boolean keepsTombstones = batch.baseOffset() > firstOversized && !batch.isControlBatch();
-        var filter = new NewestRecords(newest, nowMs, log.config().deleteRetentionMs, keepsTombstones);
+        var filter =
+                new NewestRecords(newest, nowMs, log.config().deleteRetentionMs, keepsTombstones || log.isCopied());
         var space = BatchBuffers.allocate(bytes.limit() + Math.max(MARGIN_BYTES, bytes.limit() / 64));
         var kept = MemoryRecords.readableRecords(bytes)
                 .filterTo(filter, space, buffers, Integer.MAX_VALUE)
                 .outputBuffer()
                 .flip();
+        expired = expired.plus(filter.expirations());
         if (kept.hasRemaining()) {
             // The retention of a tombstone must not begin while its value may still be read.
             boolean beginsEarly =

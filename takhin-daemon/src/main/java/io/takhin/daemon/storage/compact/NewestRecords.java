@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.compact;
 
+import io.takhin.daemon.port.log.Expirations;
 import java.security.DigestException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -13,13 +14,14 @@ import org.apache.kafka.storage.internals.log.OffsetMap;
 final class NewestRecords extends MemoryRecords.RecordFilter {
 
     private final OffsetMap newest;
-    private final boolean keepsTombstones;
+    private final boolean keepsExpired;
+    private Expirations expirations = Expirations.NONE;
 
     /** The filter must get a control batch only if no record of its transaction is left. */
-    NewestRecords(OffsetMap newest, long nowMs, long deleteRetentionMs, boolean keepsTombstones) {
+    NewestRecords(OffsetMap newest, long nowMs, long deleteRetentionMs, boolean keepsExpired) {
         super(nowMs, Math.min(deleteRetentionMs, Long.MAX_VALUE / 2));
         this.newest = newest;
-        this.keepsTombstones = keepsTombstones;
+        this.keepsExpired = keepsExpired;
     }
 
     @Override
@@ -29,19 +31,31 @@ final class NewestRecords extends MemoryRecords.RecordFilter {
 
     @Override
     protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
-        boolean expired = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= currentTime;
         if (batch.isControlBatch()) {
-            return !expired;
+            return !expires(batch, record);
         }
         if (record.offset() > newest.latestOffset()) {
             return true;
         }
         try {
             return record.hasKey()
-                    && (record.hasValue() || keepsTombstones || !expired)
-                    && newest.get(record.key()) <= record.offset();
+                    && newest.get(record.key()) <= record.offset()
+                    && (record.hasValue() || !expires(batch, record));
         } catch (DigestException e) {
             throw new IllegalStateException("the table has room for each digest", e);
         }
+    }
+
+    private boolean expires(RecordBatch batch, Record record) {
+        boolean expires = !keepsExpired && batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= currentTime;
+        if (expires) {
+            expirations = expirations.plus(Expirations.at(record.offset()));
+        }
+        return expires;
+    }
+
+    /** The tombstones and markers that it has removed, other than those with a newer record. */
+    Expirations expirations() {
+        return expirations;
     }
 }

@@ -3,6 +3,9 @@ package io.takhin.daemon.storage.log;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.file.Writeback;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.Expirations;
+import io.takhin.daemon.port.log.MissedDeletionsException;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.storage.segment.BatchBytes;
@@ -14,6 +17,7 @@ import io.takhin.daemon.storage.segment.SegmentWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +41,9 @@ public final class Log {
 
     private static final Logger LOG = LoggerFactory.getLogger(Log.class);
 
+    /** Longer than the time between two requests of a copy. */
+    private static final Duration COPY_PAUSE_MAX = Duration.ofMinutes(1);
+
     private final LogFiles files;
     private final Supplier<LogConfig> config;
     private final Time time;
@@ -55,6 +62,9 @@ public final class Log {
     /** The end of the last batch that could not be recovered as part of a {@link Tail}. */
     private volatile long tailStartMin;
 
+    /** No tombstone or marker expires before this time, on the monotonic clock. */
+    private volatile long heldUntilNanos;
+
     /** An operation that reads files. */
     @FunctionalInterface
     public interface Read<T> {
@@ -72,6 +82,7 @@ public final class Log {
         this.files = files;
         this.config = config;
         this.time = time;
+        this.heldUntilNanos = time.nanoseconds();
         this.writeback = new SegmentWriteback(Writeback::start, background, time::nanoseconds);
         this.commits = new LogCommits(files, config, stored);
         this.view = LogView.of(files, found);
@@ -170,9 +181,20 @@ public final class Log {
      *
      * @param visible whether the high watermark follows
      */
-    public synchronized void append(ByteBuffer batches, boolean visible) throws IOException {
+    public void append(ByteBuffer batches, boolean visible) throws IOException {
+        append(batches, Expirations.NONE, visible);
+    }
+
+    private synchronized void append(ByteBuffer batches, Expirations source, boolean visible) throws IOException {
         requireOpen();
         commits.requireUsable();
+        var before = manifest();
+        var expirations = before.expirations()
+                .followedBy(source, before.endOffset(), !before.segments().isEmpty())
+                .orElseThrow(MissedDeletionsException::new);
+        if (!expirations.equals(before.expirations())) {
+            view = view.with(before.with(expirations));
+        }
         var settings = config();
         long nowMs = time.milliseconds();
         for (int at = batches.position(); at < batches.limit(); ) {
@@ -194,6 +216,23 @@ public final class Log {
             write(active, batches.slice(from, at - from));
             view = visible ? LogView.of(files, next) : view.with(next);
         }
+    }
+
+    /** See {@link ReplicaLog#appendCopied}. */
+    public void appendCopied(CopiedBatches batches) throws IOException {
+        var _ = holdExpirations();
+        append(batches.bytes(), batches.expirations(), true);
+    }
+
+    /** See {@link ReplicaLog#holdExpirations}. */
+    public Expirations holdExpirations() {
+        heldUntilNanos = time.nanoseconds() + COPY_PAUSE_MAX.toNanos();
+        return manifest().expirations();
+    }
+
+    /** Whether it is the source or the target of a copy, which an expiration would force to begin again. */
+    public boolean isCopied() {
+        return time.nanoseconds() - heldUntilNanos < 0;
     }
 
     private void write(Segment active, ByteBuffer batches) throws IOException {
@@ -248,9 +287,12 @@ public final class Log {
     }
 
     /** See {@link ReplicaLog#skipTo}. */
-    public void skipTo(long offset) throws IOException {
+    public synchronized void skipTo(long offset) throws IOException {
         if (offset > manifest().endOffset()) {
-            append(BatchBytes.endOfGap(offset, manifest().epochs().latest()), true);
+            append(
+                    BatchBytes.endOfGap(offset, manifest().epochs().latest()),
+                    manifest().expirations(),
+                    true);
         }
     }
 
@@ -298,7 +340,8 @@ public final class Log {
                     cut.segments().plus(out.finish()),
                     manifest().epochs().before(offset),
                     cut.cleanedOffset(),
-                    true);
+                    true,
+                    cut.expirations());
         }
     }
 
@@ -367,9 +410,10 @@ public final class Log {
     /**
      * Replaces segments by their compacted form, durably. Callers must hold {@link #rewriting}.
      *
+     * @param expired the tombstones and markers that this has removed
      * @return false if a trim has removed some of them meanwhile; the replacement is then discarded
      */
-    public boolean replace(Segment compacted, long cleanedOffset) throws IOException {
+    public boolean replace(Segment compacted, long cleanedOffset, Expirations expired) throws IOException {
         return LockUtils.inLock(commits.lock, () -> {
             synchronized (this) {
                 var before = manifest();
@@ -377,7 +421,8 @@ public final class Log {
                     files.discard(compacted.name(), 0);
                     return false;
                 }
-                view = view.with(before.compacted(compacted, cleanedOffset));
+                view = view.with(before.compacted(
+                        compacted, cleanedOffset, before.expirations().plus(expired)));
                 removals.incrementAndGet();
                 commits.removed(before.segments()
                         .subList(before.indexOf(compacted.baseOffset()), before.indexOf(compacted.endOffset())));

@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.storage.segment.BatchBytes;
 import io.takhin.daemon.storage.segment.Segment;
@@ -24,13 +25,18 @@ import org.pcollections.TreePVector;
  * @param hasGaps whether some offsets may have no record
  */
 public record Manifest(
-        long startOffset, PVector<Segment> segments, LeaderEpochs epochs, long cleanedOffset, boolean hasGaps) {
+        long startOffset,
+        PVector<Segment> segments,
+        LeaderEpochs epochs,
+        long cleanedOffset,
+        boolean hasGaps,
+        Expirations expirations) {
 
     /** A log that has never had a record. */
     public static final Manifest EMPTY = emptyAt(0);
 
     static Manifest emptyAt(long offset) {
-        return new Manifest(offset, TreePVector.empty(), LeaderEpochs.NONE, 0, false);
+        return new Manifest(offset, TreePVector.empty(), LeaderEpochs.NONE, 0, false, Expirations.NONE);
     }
 
     /** The segment that is appended to. */
@@ -109,11 +115,16 @@ public record Manifest(
     Manifest rolled(Path directory, long nowMs) throws IOException {
         var sealed = segments.isEmpty() ? this : withActive(segments.getLast().sealed(directory));
         var next = Segment.empty(new SegmentName(endOffset(), 0), transactions(), nowMs);
-        return new Manifest(startOffset, sealed.segments.plus(next), epochs, cleanedOffset, hasGaps);
+        return new Manifest(startOffset, sealed.segments.plus(next), epochs, cleanedOffset, hasGaps, expirations);
+    }
+
+    Manifest with(Expirations newExpirations) {
+        return new Manifest(startOffset, segments, epochs, cleanedOffset, hasGaps, newExpirations);
     }
 
     Manifest withActive(Segment active) {
-        return new Manifest(startOffset, segments.with(segments.size() - 1, active), epochs, cleanedOffset, hasGaps);
+        return new Manifest(
+                startOffset, segments.with(segments.size() - 1, active), epochs, cleanedOffset, hasGaps, expirations);
     }
 
     /** The log with one more batch in its active segment, see {@link Segment#plus}. */
@@ -124,7 +135,8 @@ public record Manifest(
                 segments.with(segments.size() - 1, segments.getLast().plus(batch, nowMs)),
                 epochs.plus(batch),
                 cleanedOffset,
-                hasGaps || gap);
+                hasGaps || gap,
+                expirations);
     }
 
     /** The log without the records before an offset. */
@@ -136,7 +148,8 @@ public record Manifest(
                         segments.subList(indexOf(offset), segments.size()),
                         epochs.from(offset),
                         cleanedOffset,
-                        hasGaps);
+                        hasGaps,
+                        expirations);
     }
 
     /** The log up to the end of an earlier state of one of its segments. */
@@ -148,15 +161,16 @@ public record Manifest(
                 last.sizeBytes() == 0 ? before : before.plus(last),
                 epochs.before(end),
                 Math.min(cleanedOffset, end),
-                hasGaps);
+                hasGaps,
+                expirations);
     }
 
     /** The log with a compacted segment in place of those that had its offsets. */
-    Manifest compacted(Segment replacement, long newCleanedOffset) {
+    Manifest compacted(Segment replacement, long newCleanedOffset, Expirations newExpirations) {
         var all = segments.subList(0, indexOf(replacement.baseOffset()))
                 .plus(replacement)
                 .plusAll(segments.subList(indexOf(replacement.endOffset()), segments.size()));
-        return new Manifest(startOffset, all, epochs, newCleanedOffset, true);
+        return new Manifest(startOffset, all, epochs, newCleanedOffset, true, newExpirations);
     }
 
     /** The start offset that retention demands at a time, in ms since the epoch. It removes whole segments. */

@@ -5,6 +5,7 @@ import io.takhin.common.file.Checksums;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.storage.segment.Segment;
 import io.takhin.daemon.storage.segment.SegmentException;
@@ -28,7 +29,7 @@ import org.pcollections.TreePVector;
  *
  * <pre>
  * u32 CRC-32C of the rest | i32 version, 1 | u128 topic id | i32 partition | i64 generation, 0 for now
- * i64 start offset | i64 cleaned offset | u8 has gaps
+ * i64 start offset | i64 cleaned offset | u8 has gaps | expirations: i64 end offset | i64 hash
  * i32 count | leader epochs: i32 epoch | i64 first offset
  * i32 count | segments: see {@link Segment#write}
  * </pre>
@@ -109,6 +110,7 @@ public record ManifestFile(PartitionId id, Path directory) {
         long startOffset = in.getLong();
         long cleanedOffset = in.getLong();
         boolean hasGaps = in.get() != 0;
+        var expirations = new Expirations(in.getLong(), in.getLong());
         var epochs = new ArrayList<LeaderEpochs.Entry>();
         for (int left = in.getInt(); left > 0; left--) {
             epochs.add(new LeaderEpochs.Entry(in.getInt(), in.getLong()));
@@ -119,7 +121,8 @@ public record ManifestFile(PartitionId id, Path directory) {
                     in,
                     segments.isEmpty() ? Transactions.NONE : segments.getLast().after()));
         }
-        return new Manifest(startOffset, segments, new LeaderEpochs(List.copyOf(epochs)), cleanedOffset, hasGaps);
+        return new Manifest(
+                startOffset, segments, new LeaderEpochs(List.copyOf(epochs)), cleanedOffset, hasGaps, expirations);
     }
 
     /** The content of the file for a manifest. */
@@ -132,6 +135,8 @@ public record ManifestFile(PartitionId id, Path directory) {
         out.writeLong(manifest.startOffset());
         out.writeLong(manifest.cleanedOffset());
         out.writeBoolean(manifest.hasGaps());
+        out.writeLong(manifest.expirations().endOffset());
+        out.writeLong(manifest.expirations().hash());
         out.writeInt(manifest.epochs().entries().size());
         for (var entry : manifest.epochs().entries()) {
             out.writeInt(entry.epoch());

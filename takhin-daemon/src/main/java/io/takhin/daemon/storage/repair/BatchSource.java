@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.repair;
 
+import io.takhin.daemon.port.log.Expirations;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,9 @@ interface BatchSource extends Closeable {
 
     /** The first batch that it has and that ends after an offset, from index 0 to the limit. */
     Optional<ByteBuffer> after(long offset) throws IOException;
+
+    /** Those of the log that the last batch is from. */
+    Expirations expirations();
 
     @Override
     default void close() throws IOException {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.repair;
 
+import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
@@ -45,7 +46,7 @@ public final class IntactBatches {
     }
 
     /** See {@link ReplicaStore#validBatches}. */
-    public static ByteBuffer read(LogFiles files, Manifest manifest, long offset, int bytesMax) throws IOException {
+    public static CopiedBatches read(LogFiles files, Manifest manifest, long offset, int bytesMax) throws IOException {
         var found = new ByteArrayOutputStream();
         var out = Channels.newChannel(found);
         Visitor collector =
@@ -55,7 +56,7 @@ public final class IntactBatches {
                 n++) {
             var _ = forEach(files, manifest.segments().get(n), offset, collector);
         }
-        return ByteBuffer.wrap(found.toByteArray());
+        return new CopiedBatches(ByteBuffer.wrap(found.toByteArray()), manifest.expirations());
     }
 
     /** The result of a read; empty if it meets damage. */

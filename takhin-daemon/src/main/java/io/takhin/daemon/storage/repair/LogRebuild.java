@@ -2,6 +2,8 @@ package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Commit;
@@ -18,8 +20,10 @@ import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>repair</em> takes all that is damaged from one intact replica. A <em>salvage</em> uses what any replica has,
  * then batches that only their own CRC confirms, and leaves gaps for the rest. It changes nothing but the offsets that
  * it names: a record that stays keeps the outcome of its transaction. So it writes lost markers again, and gives up the
- * records whose outcome it does not know.
+ * records whose outcome it does not know. Where its sources break the rule of {@link Expirations}, a repair is refused,
+ * and a salvage says so.
  */
 public final class LogRebuild {
 
@@ -50,6 +55,13 @@ public final class LogRebuild {
     private final long startOffset;
     private int copiedBatches;
 
+    /** A batch, and the expirations of the log that it is from. */
+    private record Found(ByteBuffer batch, Expirations source) {
+        long baseOffset() {
+            return batch.getLong(0);
+        }
+    }
+
     private LogRebuild(
             LogFiles files,
             Manifest old,
@@ -64,8 +76,9 @@ public final class LogRebuild {
         this.transactions = new KnownTransactions(files, old);
         this.target = target;
         this.peers = peers.stream().map(PeerBatches::new).toList();
-        this.unverifiedOfPeers = peers.stream()
-                .map(peer -> new PeerBatches(offset -> peer.unverifiedFrom(offset)))
+        this.unverifiedOfPeers = IntStream.range(0, peers.size())
+                .mapToObj(n -> new PeerBatches(
+                        offset -> new CopiedBatches(peers.get(n).unverifiedFrom(offset), Expirations.unknown(1 + n))))
                 .toList();
         this.isSalvage = isSalvage;
         this.startOffset = Math.clamp(
@@ -75,23 +88,28 @@ public final class LogRebuild {
         this.out = new RebuiltLog(files, old, target, startOffset);
     }
 
-    /** Repairs the records that a manifest names, and returns the number of batches that were copied. */
-    public static int repair(LogFiles files, Manifest old, RebuildTarget target, ReplicaStore.Batches peer)
+    /**
+     * Repairs the records that a manifest names, and returns the number of batches that were copied. Empty, with
+     * nothing changed, if those of the peer do not fit the others.
+     */
+    public static OptionalInt repair(LogFiles files, Manifest old, RebuildTarget target, ReplicaStore.Batches peer)
             throws IOException {
         var rebuild = new LogRebuild(files, old, target, List.of(peer), false, new LostOutcomes());
-        var _ = rebuild.run(Math.min(old.endOffset(), target.offsets().endOffset()), _ -> true);
-        return rebuild.copiedBatches;
+        return rebuild.run(Math.min(old.endOffset(), target.offsets().endOffset()), _ -> true)
+                ? OptionalInt.of(rebuild.copiedBatches)
+                : OptionalInt.empty();
     }
 
     /** Salvages a log; its manifest is {@link Manifest#EMPTY} if that is damaged. The old files are kept for a day. */
     public static LogLoss salvage(
             LogFiles files,
-            Manifest old,
+            Manifest stored,
             RebuildTarget target,
             List<ReplicaStore.Batches> peers,
             Predicate<LogLoss> accepts)
             throws IOException {
         OwnFiles.requireAccess(files);
+        var old = OwnFiles.unlessSuperseded(files, stored);
         var lostOutcomes = new LostOutcomes();
         // Nothing is written before the result is known and accepted.
         for (boolean writes = false; ; ) {
@@ -104,7 +122,7 @@ public final class LogRebuild {
         }
     }
 
-    /** Returns false, and changes nothing, if it has found further {@link LostOutcomes}. */
+    /** Returns false, and changes nothing, if it has found further {@link LostOutcomes}, or if a repair is refused. */
     private boolean run(long endOffset, Predicate<LogLoss> accepts) throws IOException {
         int known = lostOutcomes.count();
         try (out;
@@ -116,7 +134,7 @@ public final class LogRebuild {
             }
             fill(endOffset, unverified);
             out.endSegment(endOffset);
-            if (lostOutcomes.count() > known) {
+            if (lostOutcomes.count() > known || (!isSalvage && losses.total().revivedBefore() > 0)) {
                 return false;
             }
             losses.transactions(known);
@@ -145,6 +163,7 @@ public final class LogRebuild {
                 && !target.givenUp().overlaps(segment.baseOffset(), endOffset)
                 && !lostOutcomes.beginBefore(endOffset);
         if (isIntact(segment) && segment.endOffset() == endOffset && agrees) {
+            follow(old.expirations(), endOffset, true);
             out.keep(segment);
             return;
         }
@@ -156,6 +175,7 @@ public final class LogRebuild {
             if (batch.getLong(0) > previousEnd || batch.getInt(BatchFormat.COUNT) == 0) {
                 giveUpUnconfirmed();
             }
+            follow(old.expirations(), batch);
             append(batch);
             return true;
         });
@@ -186,42 +206,45 @@ public final class LogRebuild {
             if (out.endOffset() >= old.endOffset() && continueFile(endOffset, unverified)) {
                 continue;
             }
-            ByteBuffer best = null;
+            Found best = null;
             for (var peer : peers) {
                 best = earlier(best, peer, endOffset);
             }
-            if (best == null
-                    && !isSalvage
-                    && peers.getFirst().after(out.endOffset()).isEmpty()) {
-                throw new IOException("the other replica has no records at offset " + out.endOffset());
+            if (best == null && !isSalvage) {
+                if (peers.getFirst().after(out.endOffset()).isEmpty()) {
+                    throw new IOException("the other replica has no records at offset " + out.endOffset());
+                }
+                follow(peers.getFirst().expirations(), endOffset, true);
             }
-            var found = best != null && best.getLong(0) <= out.endOffset()
+            var found = best != null && best.baseOffset() <= out.endOffset()
                     ? null
-                    : unverified(unverified, best == null ? endOffset : best.getLong(0));
+                    : unverified(unverified, best == null ? endOffset : best.baseOffset());
             best = found == null ? best : found;
             if (best == null) {
                 lose(endOffset);
                 return;
             }
-            if (isSalvage && best.getInt(BatchFormat.COUNT) == 0) {
+            if (isSalvage && best.batch.getInt(BatchFormat.COUNT) == 0) {
                 // It only ends a gap, and its own offset may have had a marker too.
-                long gapEnd = BatchFormat.endOffsetAt(best, 0);
+                long gapEnd = BatchFormat.endOffsetAt(best.batch, 0);
                 lose(gapEnd);
                 out.skipTo(gapEnd);
                 continue;
             }
             if (isSalvage) {
-                lose(best.getLong(0));
+                lose(best.baseOffset());
             }
             if (found == null) {
                 copiedBatches++;
             } else {
-                losses.unverified(BatchFormat.endOffsetAt(found, 0) - Math.max(startOffset, found.getLong(0)));
-                if (found.getLong(0) < old.endOffset()) {
-                    found.putInt(BatchFormat.LEADER_EPOCH, out.epochAt(Math.max(startOffset, found.getLong(0))));
+                losses.unverified(BatchFormat.endOffsetAt(found.batch, 0) - Math.max(startOffset, found.baseOffset()));
+                if (found.baseOffset() < old.endOffset()) {
+                    found.batch.putInt(
+                            BatchFormat.LEADER_EPOCH, out.epochAt(Math.max(startOffset, found.baseOffset())));
                 }
             }
-            copy(best);
+            follow(best.source, best.batch);
+            copy(best.batch);
         }
     }
 
@@ -243,6 +266,7 @@ public final class LogRebuild {
             giveUpUnconfirmed();
         }
         if (batch.getLong(0) >= endOffset) {
+            follow(own.expirations(), endOffset, true);
             losses.unverified(endOffset - out.endOffset());
             out.skipTo(endOffset);
             return true;
@@ -251,18 +275,33 @@ public final class LogRebuild {
         if (end > endOffset) {
             return false;
         }
+        follow(own.expirations(), batch);
         for (var peer : peers) {
             var verified = earlier(null, peer, endOffset);
             if (verified != null
-                    && verified.getInt(BatchFormat.CRC) == batch.getInt(BatchFormat.CRC)
-                    && verified.getLong(0) == batch.getLong(0)) {
-                append(verified);
+                    && verified.batch.getInt(BatchFormat.CRC) == batch.getInt(BatchFormat.CRC)
+                    && verified.baseOffset() == batch.getLong(0)) {
+                append(verified.batch);
                 return true;
             }
         }
         losses.unverified(end - Math.max(startOffset, batch.getLong(0)));
         append(batch);
         return true;
+    }
+
+    private void follow(Expirations source, ByteBuffer batch) {
+        follow(
+                source,
+                BatchFormat.endOffsetAt(batch, 0),
+                BatchBytes.leavesGap(Math.max(out.endOffset(), isSalvage ? losses.endOffset() : 0), batch));
+    }
+
+    /** Called before the offsets up to one are taken from a source. */
+    private void follow(Expirations source, long endOffset, boolean hasGaps) {
+        if (!out.follow(source) && hasGaps) {
+            losses.revived(Math.min(endOffset, source.endOffset()));
+        }
     }
 
     /** Appends a batch that the old log does not confirm, unless it has compacted that transaction. */
@@ -290,10 +329,10 @@ public final class LogRebuild {
     }
 
     /** The first unverified batch that fits before an offset. Other replicas search only for what this one lacks. */
-    private @Nullable ByteBuffer unverified(BatchSource own, long endOffset) throws IOException {
+    private @Nullable Found unverified(BatchSource own, long endOffset) throws IOException {
         var best = earlier(null, own, endOffset);
         for (var peer : unverifiedOfPeers) {
-            if (best == null || best.getLong(0) > out.endOffset()) {
+            if (best == null || best.baseOffset() > out.endOffset()) {
                 best = earlier(best, peer, endOffset);
             }
         }
@@ -322,12 +361,12 @@ public final class LogRebuild {
     }
 
     /** The next batch of a source if it fits before an offset and begins before another one, otherwise that one. */
-    private @Nullable ByteBuffer earlier(@Nullable ByteBuffer other, BatchSource source, long endOffset)
-            throws IOException {
+    private @Nullable Found earlier(@Nullable Found other, BatchSource source, long endOffset) throws IOException {
         return source.after(out.endOffset())
                 .filter(batch -> batch.getLong(0) >= out.endOffset() || out.endOffset() == startOffset)
                 .filter(batch -> BatchFormat.endOffsetAt(batch, 0) <= endOffset)
-                .filter(batch -> other == null || batch.getLong(0) < other.getLong(0))
+                .filter(batch -> other == null || batch.getLong(0) < other.baseOffset())
+                .map(batch -> new Found(batch, source.expirations()))
                 .orElse(other);
     }
 

@@ -12,6 +12,7 @@ final class Losses {
     private long lostOffsets;
     private long unverifiedOffsets;
     private int lostTransactions;
+    private long revivedBefore;
 
     /** Adds offsets that follow all earlier ones. */
     void lost(long startOffset, long endOffset) {
@@ -23,6 +24,11 @@ final class Losses {
         }
     }
 
+    /** The end of the lost offsets. */
+    long endOffset() {
+        return ranges.isEmpty() ? 0 : ranges.getLast().endOffset();
+    }
+
     void unverified(long offsets) {
         unverifiedOffsets += offsets;
     }
@@ -31,7 +37,11 @@ final class Losses {
         lostTransactions += transactions;
     }
 
+    void revived(long endOffset) {
+        revivedBefore = Math.max(revivedBefore, endOffset);
+    }
+
     LogLoss total() {
-        return new LogLoss(lostOffsets, ranges, unverifiedOffsets, lostTransactions);
+        return new LogLoss(lostOffsets, ranges, unverifiedOffsets, lostTransactions, revivedBefore);
     }
 }

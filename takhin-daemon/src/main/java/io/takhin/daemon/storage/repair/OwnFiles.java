@@ -79,6 +79,26 @@ final class OwnFiles {
         return names;
     }
 
+    /**
+     * An empty manifest in place of one whose segments have been rewritten since. Its boundaries, gaps and transactions
+     * are not those of the files.
+     */
+    static Manifest unlessSuperseded(LogFiles files, Manifest manifest) throws IOException {
+        for (var name : list(files, manifest)) {
+            if (name.baseOffset() < manifest.endOffset() && !manifest.segments().isEmpty()) {
+                var named = manifest.segments()
+                        .get(manifest.indexOf(name.baseOffset()))
+                        .name();
+                if (name.baseOffset() == named.baseOffset()
+                        && name.version() > named.version()
+                        && !Files.exists(named.log(files.directory()))) {
+                    return Manifest.EMPTY;
+                }
+            }
+        }
+        return manifest;
+    }
+
     private static Optional<Integer> firstCrc(Manifest manifest, SegmentName name) {
         return manifest.names(name)
                 ? Optional.of(manifest.segments()

@@ -2,6 +2,7 @@ package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.segment.BatchBytes;
 import java.io.IOException;
@@ -13,6 +14,7 @@ final class PeerBatches implements BatchSource {
 
     private final ReplicaStore.Batches peer;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private Expirations expirations = Expirations.NONE;
     private boolean ended;
 
     PeerBatches(ReplicaStore.Batches peer) {
@@ -22,7 +24,9 @@ final class PeerBatches implements BatchSource {
     @Override
     public Optional<ByteBuffer> after(long offset) throws IOException {
         if (!ended && !skipTo(offset)) {
-            chunk = peer.from(offset).slice();
+            var copied = peer.from(offset);
+            chunk = copied.bytes().slice();
+            expirations = copied.expirations();
             if (BatchHeader.endOfWhole(chunk) < chunk.limit()
                     || !BatchHeader.readAll(chunk).stream().allMatch(header -> header.isValid(chunk))) {
                 throw new IOException("another replica has sent an invalid batch from offset " + offset + " on");
@@ -30,6 +34,11 @@ final class PeerBatches implements BatchSource {
             ended = !skipTo(offset);
         }
         return ended ? Optional.empty() : Optional.of(BatchBytes.at(chunk, chunk.position()));
+    }
+
+    @Override
+    public Expirations expirations() {
+        return expirations;
     }
 
     private boolean skipTo(long offset) {

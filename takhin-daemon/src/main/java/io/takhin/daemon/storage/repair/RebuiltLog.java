@@ -2,6 +2,7 @@ package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.storage.log.LeaderEpochs;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
@@ -39,6 +40,15 @@ final class RebuiltLog implements Closeable {
     private @Nullable SegmentWriter writer;
     private long endOffset;
     private boolean hasGaps;
+    private final Expirations ofOld;
+
+    /** Those with which all batches so far agree. */
+    private Expirations expirations = Expirations.NONE;
+
+    private boolean hasRecords;
+
+    /** The end of the last gap in the new segments. */
+    private long gapsEnd;
 
     RebuiltLog(LogFiles files, Manifest old, RebuildTarget target, long startOffset) throws IOException {
         this.files = files;
@@ -54,6 +64,7 @@ final class RebuiltLog implements Closeable {
         this.knownEpochsEnd = old.endOffset();
         this.endOffset = startOffset;
         this.hasGaps = old.hasGaps();
+        this.ofOld = old.expirations();
     }
 
     /** The file to delete when the result is committed, see {@link OwnFiles#unfinished}. */
@@ -74,11 +85,19 @@ final class RebuiltLog implements Closeable {
         return Math.max(0, epochs.at(offset));
     }
 
+    /** Notes where the next batches are from. Returns whether their gaps are harmless to the records so far. */
+    boolean follow(Expirations source) {
+        var next = expirations.followedBy(source, endOffset, hasRecords);
+        expirations = next.orElse(expirations.before(endOffset));
+        return next.isPresent();
+    }
+
     /** Continues with a segment of the old log. */
     void keep(Segment segment) throws IOException {
         endSegment(segment.baseOffset());
         segments = segments.plus(segment);
         transactions = segment.after();
+        hasRecords = true;
         endOffset = segment.endOffset();
     }
 
@@ -101,6 +120,10 @@ final class RebuiltLog implements Closeable {
             writer.append(batch);
         }
         hasGaps |= BatchBytes.leavesGap(endOffset, batch);
+        hasRecords |= !BatchBytes.isFiller(batch);
+        if (BatchBytes.leavesGap(endOffset, batch)) {
+            gapsEnd = BatchFormat.endOffsetAt(batch, 0);
+        }
         epochs = batch.getLong(0) < knownEpochsEnd ? epochs : epochs.plus(batch);
         transactions = transactions.plus(batch);
         endOffset = BatchFormat.endOffsetAt(batch, 0);
@@ -131,7 +154,12 @@ final class RebuiltLog implements Closeable {
     /** The manifest of the result. Compaction begins again, because other replicas may have kept older records. */
     Manifest finish(long startOffset) {
         written.clear();
-        return new Manifest(0, segments, epochs.before(endOffset), 0, hasGaps).startingAt(startOffset);
+        long content = 0;
+        for (var segment : segments) {
+            content = 31 * content + segment.content().checksum();
+        }
+        return new Manifest(0, segments, epochs.before(endOffset), 0, hasGaps, ofOld.rewritten(gapsEnd, content))
+                .startingAt(startOffset);
     }
 
     @Override

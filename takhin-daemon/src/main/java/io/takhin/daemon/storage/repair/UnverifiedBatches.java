@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.segment.BatchScanner;
@@ -28,6 +29,7 @@ public final class UnverifiedBatches implements BatchSource {
     private static final int SECTOR_BYTES = 512;
 
     private final LogFiles files;
+    private final Manifest manifest;
 
     /** Before this offset, batches are wanted only from damaged blocks, in which a changed offset could fit a gap. */
     private final long gapsEnd;
@@ -42,16 +44,19 @@ public final class UnverifiedBatches implements BatchSource {
 
     private long endOffsetMax;
     private boolean rewritten;
+    private boolean named;
 
     /** Reads the files of these segments, which are sorted by base offset and version. */
     UnverifiedBatches(LogFiles files, Manifest manifest, List<SegmentName> segments) {
         this.gapsEnd = manifest.hasGaps() ? manifest.endOffset() : 0;
         this.files = files;
+        this.manifest = manifest;
         this.remaining = new ArrayDeque<>(segments);
     }
 
     /** See {@link io.takhin.daemon.port.log.ReplicaStore#unverifiedBatches}. */
-    public static ByteBuffer read(LogFiles files, Manifest manifest, long offset, int bytesMax) throws IOException {
+    public static ByteBuffer read(LogFiles files, Manifest stored, long offset, int bytesMax) throws IOException {
+        var manifest = OwnFiles.unlessSuperseded(files, stored);
         var found = new ByteArrayOutputStream();
         try (var batches = new UnverifiedBatches(files, manifest, OwnFiles.list(files, manifest));
                 var out = Channels.newChannel(found)) {
@@ -103,6 +108,11 @@ public final class UnverifiedBatches implements BatchSource {
         return Optional.empty();
     }
 
+    @Override
+    public Expirations expirations() {
+        return named && nextOffset < manifest.endOffset() ? manifest.expirations() : Expirations.unknown(0);
+    }
+
     /** Whether its file has no damage between an offset and the batch that {@link #after} has returned. */
     boolean isUnbrokenFrom(long offset) {
         return position == nextPosition && nextOffset <= offset;
@@ -122,6 +132,7 @@ public final class UnverifiedBatches implements BatchSource {
         position = 0;
         nextPosition = 0;
         rewritten = name.version() > 0;
+        named = manifest.names(name);
         nextOffset = name.baseOffset();
         // A rewritten segment may span the files of those that it has replaced, or begin within one.
         endOffsetMax = name.version() > 0

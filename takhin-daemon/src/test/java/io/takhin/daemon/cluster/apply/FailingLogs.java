@@ -32,7 +32,7 @@ public final class FailingLogs {
 
     private <T> T proxy(Class<T> type, T target, PartitionId partition) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, args) -> {
-            if (method.getName().equals("appendCommitted") && failing.contains(partition)) {
+            if (method.getName().startsWith("append") && failing.contains(partition)) {
                 throw new IOException("no space left on device");
             }
             try {

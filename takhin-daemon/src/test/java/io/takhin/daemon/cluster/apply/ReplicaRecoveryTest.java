@@ -27,6 +27,8 @@ import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReadRequest;
@@ -43,14 +45,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -234,10 +234,15 @@ class ReplicaRecoveryTest {
         }
         node.replicas.log(BROKEN).revertTo(1);
         node.replicas.offline().fail(BROKEN, new IOException("it lags"));
+        expireSecondRecord(peer);
         var before = Files.readAllBytes(segment("a"));
 
         // When
-        node.peers = List.of(withDamagedRecords(peer));
+        node.peers = List.of(query -> ReplicaQuery.read(ByteBuffer.wrap(query), RecordJson.Unknown.REFUSE)
+                                instanceof ReplicaQuery.Records records
+                        && records.offset() == 0
+                ? withDamagedRecords(peer).query(query)
+                : source(peer).query(query));
         node.group.recover(node);
 
         // Then
@@ -745,7 +750,8 @@ class ReplicaRecoveryTest {
         assertEquals(Optional.empty(), node.replicas.offline().problem(BROKEN));
         var offsets = new ArrayList<Long>();
         for (long next = node.replicas.log(BROKEN).startOffset(); next < node.end(BROKEN); ) {
-            for (var batch : MemoryRecords.readableRecords(new CatchUp(source(node), BROKEN).records(next))
+            for (var batch : MemoryRecords.readableRecords(
+                            new CatchUp(source(node), BROKEN).records(next).bytes())
                     .batches()) {
                 batch.forEach(record -> offsets.add(record.offset()));
                 next = batch.nextOffset();
@@ -790,6 +796,26 @@ class ReplicaRecoveryTest {
         all.getFirst().store.close();
         nodes.remove(all.getFirst());
         assertEquals(expected, offsets(new Node("n0", all.getFirst().snapshot)));
+    }
+
+    @Test
+    void aSalvageFetchesABatchThatExceedsAMessage() throws IOException {
+        // Given
+        var peer = node("b");
+        var batch = Records.batch("x".repeat(LargeBatch.MESSAGE_BYTES_MAX));
+        peer.append(BROKEN, batch.duplicate());
+        RaftGroupMachine.Source source = query -> {
+            var answer = peer.group.answer(ByteBuffer.wrap(query));
+            assertTrue(answer.length <= LargeBatch.MESSAGE_BYTES_MAX);
+            return answer;
+        };
+
+        // When
+        var batches = new CatchUp(source, BROKEN).validRecords();
+
+        // Then
+        assertEquals(batch.remaining(), batches.from(0).bytes().remaining());
+        assertEquals(batch.remaining(), batches.unverifiedFrom(0).remaining());
     }
 
     @Test
@@ -959,7 +985,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
-    void aNodeThatWasAwayForLongCopiesAllRecordsOfACompactedPartition() throws IOException {
+    void aNodeThatHasMissedATombstoneCopiesAllRecordsOfACompactedPartition() throws IOException {
         // Given a record that the peer has deleted and compacted away, together with its tombstone
         var node = node("a", COMPACTED);
         var peer = node("b", COMPACTED);
@@ -967,17 +993,12 @@ class ReplicaRecoveryTest {
             each.append(BROKEN, Records.batch("old"));
         }
         peer.append(BROKEN, Records.batch("tombstone"));
-        peer.replicas.log(BROKEN).resetTo(0);
-        peer.replicas.log(BROKEN).skipTo(2);
+        expireSecondRecord(peer);
         peer.writeSnapshot();
         RaftGroupMachine.Source source = query -> peer.group.answer(ByteBuffer.wrap(query));
 
         // When
-        node.group.install(
-                3,
-                peer.snapshot.orElseThrow().body(),
-                source,
-                Duration.ofDays(1).toMillis());
+        node.group.install(3, peer.snapshot.orElseThrow().body(), source);
         node.log.add(peer.log.getLast());
         node.writeSnapshot();
 
@@ -995,6 +1016,14 @@ class ReplicaRecoveryTest {
                 peer.replicas.log(BROKEN).sizeBytes(), node.replicas.log(BROKEN).sizeBytes());
     }
 
+    /** Leaves a log of two records as a compaction does that removes a value and its tombstone. */
+    private static void expireSecondRecord(Node node) throws IOException {
+        var log = node.replicas.log(BROKEN);
+        log.resetTo(0);
+        log.appendCopied(new CopiedBatches(ByteBuffer.allocate(0), Expirations.at(1)));
+        log.skipTo(2);
+    }
+
     @Test
     void aStartDuringTheCopyOfACompactedPartitionDoesNotTakeItForComplete() throws IOException {
         // Given a damaged log, and a peer that fails during the copy
@@ -1007,9 +1036,9 @@ class ReplicaRecoveryTest {
         }
         node.replicas.log(BROKEN).revertTo(1);
         node.replicas.offline().fail(BROKEN, new IOException("damaged"));
-        var answers = new AtomicInteger();
+        expireSecondRecord(peer);
         node.peers = List.of(query -> {
-            if (answers.getAndIncrement() > 3) {
+            if (node.replicas.log(BROKEN).endOffset() == 0) {
                 throw new IOException("connection reset");
             }
             return peer.group.answer(ByteBuffer.wrap(query));

@@ -29,15 +29,12 @@ final class SimulatedLog implements ReplicaLog {
 
     private final SimulatedDisk.Mount disk;
 
-    /** A compacted log may have gaps, although nothing removes records from it here. */
-    private final boolean compacted;
-
     private final PartitionId id;
     private final SimulatedFile file;
     private boolean failed;
 
-    SimulatedLog(SimulatedDisk.Mount disk, PartitionId id, boolean compacted, SimulatedFile file) {
-        this.compacted = compacted;
+    SimulatedLog(SimulatedDisk.Mount disk, PartitionId id, SimulatedFile file) {
+
         this.disk = disk;
         this.id = id;
         this.file = file;
@@ -188,18 +185,8 @@ final class SimulatedLog implements ReplicaLog {
     }
 
     @Override
-    public boolean mayHaveGaps() {
-        return compacted;
-    }
-
-    @Override
     public boolean isCompacted() {
         return false;
-    }
-
-    @Override
-    public long deleteRetentionMs() {
-        return Long.MAX_VALUE;
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -92,11 +94,8 @@ public final class SimulatedLogs implements ReplicaStore {
         if (!disk.files().containsKey(partition)) {
             disk.write();
         }
-        var log = new SimulatedLog(
-                disk,
-                partition,
-                "compact".equals(topic.configs().get("cleanup.policy")),
-                disk.files().computeIfAbsent(partition, _ -> new SimulatedFile()));
+        var log = new SimulatedLog(disk, partition, disk.files().computeIfAbsent(partition, _ -> new SimulatedFile()));
+
         open.put(partition, log);
         return log;
     }
@@ -153,7 +152,7 @@ public final class SimulatedLogs implements ReplicaStore {
         var copied = new ArrayList<ByteBuffer>();
         for (var other : others) {
             while (end < offsets.endOffset()) {
-                var batch = other.from(end);
+                var batch = other.from(end).bytes();
                 if (!batch.hasRemaining() || batch.getLong(0) > end) {
                     break;
                 }
@@ -162,7 +161,7 @@ public final class SimulatedLogs implements ReplicaStore {
             }
         }
         var loss = end < offsets.endOffset()
-                ? new LogLoss(offsets.endOffset() - end, List.of(new OffsetRange(end, offsets.endOffset())), 0, 0)
+                ? new LogLoss(offsets.endOffset() - end, List.of(new OffsetRange(end, offsets.endOffset())), 0, 0, 0)
                 : LogLoss.NONE;
         if (!accepts.test(loss)) {
             throw new IOException("more would be lost than was accepted");
@@ -181,13 +180,15 @@ public final class SimulatedLogs implements ReplicaStore {
     }
 
     @Override
-    public ByteBuffer validBatches(PartitionId partition, long offset, int bytesMax) {
-        return ByteBuffer.wrap(Stream.ofNullable(disk.files().get(partition))
-                .flatMap(file -> file.batches().stream())
-                .filter(batch -> batch.last() >= offset)
-                .findFirst()
-                .map(SimulatedFile.Batch::bytes)
-                .orElse(new byte[0]));
+    public CopiedBatches validBatches(PartitionId partition, long offset, int bytesMax) {
+        return new CopiedBatches(
+                ByteBuffer.wrap(Stream.ofNullable(disk.files().get(partition))
+                        .flatMap(file -> file.batches().stream())
+                        .filter(batch -> batch.last() >= offset)
+                        .findFirst()
+                        .map(SimulatedFile.Batch::bytes)
+                        .orElse(new byte[0])),
+                Expirations.NONE);
     }
 
     @Override

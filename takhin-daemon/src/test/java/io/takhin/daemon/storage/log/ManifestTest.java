@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.port.log.Expirations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,9 @@ class ManifestTest {
         assertEquals(1, read.endingWith(segments.getFirst()).endOffset());
         assertEquals(
                 SEGMENTS,
-                read.compacted(segments.get(SEGMENTS / 2), 0).segments().size());
+                read.compacted(segments.get(SEGMENTS / 2), 0, Expirations.NONE)
+                        .segments()
+                        .size());
         assertSame(segments.getFirst().after(), segments.getLast().before(), "an open transaction takes memory once");
     }
 }

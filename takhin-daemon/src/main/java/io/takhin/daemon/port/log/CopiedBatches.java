@@ -1,0 +1,11 @@
+package io.takhin.daemon.port.log;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Batches of another replica.
+ *
+ * @param bytes complete batches, from position to limit
+ * @param expirations those of that replica when they were read
+ */
+public record CopiedBatches(ByteBuffer bytes, Expirations expirations) {}

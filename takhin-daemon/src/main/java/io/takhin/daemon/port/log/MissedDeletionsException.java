@@ -1,0 +1,13 @@
+package io.takhin.daemon.port.log;
+
+import java.io.IOException;
+
+/** A log can't continue with another replica's batches, see {@link Expirations}. It has to copy all of them. */
+public final class MissedDeletionsException extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    public MissedDeletionsException() {
+        super("its records are copied again, because it may have missed deletions that another node has compacted");
+    }
+}
