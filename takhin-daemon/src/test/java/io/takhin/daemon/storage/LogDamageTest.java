@@ -225,6 +225,41 @@ class LogDamageTest {
     }
 
     @Test
+    void aManifestFromBeforeACompactionCostsNoRecord() throws Exception {
+        // Given
+        var compacted = store.create(
+                "c",
+                1,
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "min.cleanable.dirty.ratio",
+                        "0.01",
+                        "internal.segment.bytes",
+                        "400"));
+        var manifest = store.directory(compacted).resolve("manifest");
+        var versions = new ArrayList<byte[]>();
+        for (int n = 0; n < 30; n++) {
+            TestStore.append(store.log(compacted), TestStore.keyed(1, n % 2 == 0 ? "key" + n : "same", "value"));
+            if (n % 15 == 14) {
+                store.store().maintenance().compact();
+                versions.add(Files.readAllBytes(manifest));
+            }
+        }
+        var values = TestStore.valuesFrom(store.log(compacted), 0);
+        store.stop();
+        Files.write(manifest, versions.getFirst());
+        store.reopen();
+
+        // When
+        var loss = store.store().salvage(compacted, compacted.partition(0), new OffsetRange(0, 30), List.of(), false);
+
+        // Then
+        assertEquals(0, loss.lostOffsets());
+        assertEquals(values, TestStore.valuesFrom(store.log(compacted), 0));
+    }
+
+    @Test
     void aRepeatedSalvageCopiesAndReportsWhatAnInterruptedOneWouldHave() throws Exception {
         // Given: only another replica has offsets 1 and 2, and the first salvage fails at its last step
         store.stop();

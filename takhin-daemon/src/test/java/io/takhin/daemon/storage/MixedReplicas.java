@@ -106,7 +106,7 @@ final class MixedReplicas {
     /** Salvages one replica, from which the others then recover. */
     private void salvage() throws IOException {
         var chosen = any(replicas);
-        boolean hasAllSegments = chosen.current;
+        boolean hasAllSegments = chosen.current && !chosen.copiedSinceOldManifest;
         for (var replica : replicas) {
             for (int left = replica.current ? random.nextInt(1, 3) : 0; left > 0; left--) {
                 hasAllSegments &= replica.damage().endsWith("manifest") || !replica.equals(chosen);
@@ -152,6 +152,9 @@ final class MixedReplicas {
         private byte[] oldManifest = new byte[0];
         private long durableEnd;
 
+        /** A copy may reuse the names of segments, which that manifest then shows to be of another log. */
+        private boolean copiedSinceOldManifest;
+
         /** Whether it is intact and gets all appends. */
         private boolean current = true;
 
@@ -187,6 +190,7 @@ final class MixedReplicas {
             if (current && Files.exists(manifest)) {
                 trace.add("remember " + this);
                 oldManifest = Files.readAllBytes(manifest);
+                copiedSinceOldManifest = false;
             }
         }
 
@@ -241,6 +245,7 @@ final class MixedReplicas {
                 if (installs) {
                     repairs.catchUp(end, peer);
                 } else {
+                    copiedSinceOldManifest = oldManifest.length > 0;
                     repairs.restore(end, List.of(peer));
                 }
                 current = log().findDamage().isEmpty();

@@ -18,7 +18,10 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 
 /**
@@ -252,7 +255,19 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     }
 
     /** Serves the requests of a {@link CatchUp} on the node that is copied from. */
-    record Responder(Replicas replicas) {
+    static final class Responder {
+
+        private final Replicas replicas;
+
+        /**
+         * The large batches that a salvage is fetching, by their first requests, so that not each part reads all of
+         * one.
+         */
+        private final Map<ReplicaQuery, SoftReference<CopiedBatches>> large = new ConcurrentHashMap<>();
+
+        Responder(Replicas replicas) {
+            this.replicas = replicas;
+        }
 
         byte[] answer(ReplicaQuery query) throws IOException {
             if (query instanceof ReplicaQuery.StartOffset(var id, var number)) {
@@ -266,21 +281,34 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             if (query
                     instanceof
                     ReplicaQuery.ValidRecords(var id, var number, var offset, var unverified, var position)) {
-                var partition = new PartitionId(id, number);
-                var found = unverified
-                        ? new CopiedBatches(
-                                replicas.store().unverifiedBatches(partition, offset, CHUNK_BYTES),
-                                Expirations.unknown(0))
-                        : replicas.store().validBatches(partition, offset, CHUNK_BYTES);
-                var part = LargeBatch.part(found.bytes(), position);
-                return position == 0
-                        ? framed(part, found.expirations())
-                        : ByteBuffer.allocate(part.remaining()).put(part).array();
+                return validRecords(new ReplicaQuery.ValidRecords(id, number, offset, unverified, 0), position);
             }
             if (query instanceof ReplicaQuery.BatchPart(var id, var number, var offset, var position)) {
                 return LargeBatch.part(read(online(new PartitionId(id, number)), offset, 1), position);
             }
             throw new IOException("unsupported request: " + query);
+        }
+
+        private byte[] validRecords(ReplicaQuery.ValidRecords first, int position) throws IOException {
+            var kept = position == 0 ? null : large.get(first);
+            var found = kept == null ? null : kept.get();
+            if (found == null) {
+                var partition = new PartitionId(first.id(), first.partition());
+                found = first.unverified()
+                        ? new CopiedBatches(
+                                replicas.store().unverifiedBatches(partition, first.offset(), CHUNK_BYTES),
+                                Expirations.unknown(0))
+                        : replicas.store().validBatches(partition, first.offset(), CHUNK_BYTES);
+            }
+            var part = LargeBatch.part(found.bytes(), position);
+            if (position + part.remaining() < found.bytes().limit()) {
+                large.put(first, new SoftReference<>(found));
+            } else {
+                large.remove(first);
+            }
+            return position == 0
+                    ? framed(part, found.expirations())
+                    : ByteBuffer.allocate(part.remaining()).put(part).array();
         }
 
         private static byte[] records(ReplicaLog log, long offset, int bytesMax) throws IOException {

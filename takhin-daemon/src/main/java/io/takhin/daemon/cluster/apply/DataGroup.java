@@ -43,6 +43,7 @@ public final class DataGroup implements ClusterMachine {
     private static final int COPY_BYTES_MAX = 1 << 20;
 
     private final Replicas replicas;
+    private final CatchUp.Responder responder;
     private final Signals signals;
     private final FaultHandler faults;
     private final ReplicaCopies copies;
@@ -66,6 +67,7 @@ public final class DataGroup implements ClusterMachine {
     /** A group without entries. */
     public DataGroup(int group, Replicas replicas, Signals signals, FaultHandler faults) {
         this.replicas = replicas;
+        this.responder = new CatchUp.Responder(replicas);
         this.copies = replicas.copies();
         this.signals = signals;
         this.faults = faults;
@@ -339,7 +341,7 @@ public final class DataGroup implements ClusterMachine {
         }
         return query instanceof ReplicaQuery.TopicSizes
                 ? RecordJson.toBytes(new ReplicaQuery.Sizes(sizes()))
-                : new CatchUp.Responder(replicas).answer(query);
+                : responder.answer(query);
     }
 
     /** The size of each topic's partitions in this group on this node, in bytes, by its name. Thread-safe. */
