@@ -55,9 +55,9 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("takhin.await", 120));
 
-    /** Ratis logs the excluded ones without any fault, when leaders change or replicas start or close. */
-    private static final Pattern STACK_TRACE = Pattern.compile(
-            "(?m)^\\d(?!.*Failed to (step down|startLeaderElection)).*\n(?!.*ServerNotReady).*\n\tat .*");
+    /** Ratis logs the excluded ones without any fault, when leaders change. */
+    private static final Pattern STACK_TRACE =
+            Pattern.compile("(?m)^\\d(?!.*Failed to (step down|startLeaderElection)).*\n.*\n\tat .*");
 
     private final Path directory;
     private final int count;

@@ -29,7 +29,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("ReplicaSimulationTest#replicasStayEqual*", "seeds=100"),
             daemon("DiskFaultsIT#eachNodeReturns*", "faults=12"),
             simulation("StoreSimulationTest#logsEqualTheirModel*", "seeds=10000"),
-            simulation("LostEntriesTest#keepsWhat*", "seeds=500"),
+            run("takhin-raft", "LostEntriesTest#keepsWhat*", "seeds=500"),
             simulation("PlacementSimulationTest#clustersLoseNothing*", "seeds=20"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),
