@@ -178,6 +178,11 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
+    public void keepTruncated(boolean keep) {
+        parts.trash().keepTruncated(keep);
+    }
+
+    @Override
     public Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress)
             throws IOException {

@@ -164,6 +164,33 @@ class StartAtSnapshotTest {
         }
     }
 
+    @Test
+    void keepsTheRecordsAfterTheSnapshotIfTheirEntriesMayBeLost() throws IOException {
+        // Given: flushed and other batches after the snapshot
+        var copy = copy("kept");
+        long end = states.higherKey(0L);
+        Files.write(segmentSizes(copy).lastKey(), new byte[100], StandardOpenOption.APPEND);
+        long removed =
+                100 + batches.stream().skip(1).mapToLong(ByteBuffer::remaining).sum();
+
+        // When
+        try (var store = store(copy)) {
+            store.keepTruncated(true);
+            assertEquals(
+                    Map.of(), store.openAll(List.of(TOPIC), Map.of(PARTITION, new OffsetRange(0, end)), (_, _) -> {}));
+            log(store).revertTo(end);
+        }
+
+        // Then
+        try (var files = Files.list(copy.resolve(".trash"))) {
+            assertEquals(
+                    removed,
+                    files.filter(file -> file.toString().contains("stray-"))
+                            .mapToLong(file -> file.toFile().length())
+                            .sum());
+        }
+    }
+
     private static NavigableMap<Path, Long> segmentSizes(Path logs) throws IOException {
         var sizes = new TreeMap<Path, Long>();
         try (var files = Files.newDirectoryStream(logs.resolve(TOPIC.id() + "/orders-0"), "*.log")) {

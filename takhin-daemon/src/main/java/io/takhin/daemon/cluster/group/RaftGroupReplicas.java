@@ -137,12 +137,16 @@ public final class RaftGroupReplicas {
                 snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
                 progress);
         images.forEach(DataGroup::load);
+        replicas.store().keepTruncated(false);
     }
 
     private Optional<Snapshot> recover(RaftGroupReplica<?> group) throws IOException {
         var snapshot = group.snapshotter().open();
-        store.recover(group.states().id(), snapshot)
-                .forEach(damage -> faults.raftFileDamaged(group.states().name(), damage));
+        for (var damage : store.recover(group.states().id(), snapshot)) {
+            faults.raftFileDamaged(group.states().name(), damage);
+            // The records after the snapshots may be the last copy of lost entries.
+            replicas.store().keepTruncated(true);
+        }
         return snapshot;
     }
 

@@ -159,4 +159,7 @@ public interface ReplicaStore extends LogStore {
     default Subscription pauseCompaction(PartitionId partition) {
         return () -> {};
     }
+
+    /** Sets whether records that are removed from the ends of logs are kept for an operator, for a day. */
+    void keepTruncated(boolean keep);
 }

@@ -360,6 +360,16 @@ public final class Log {
     /** Stores a manifest with fewer records, and only then removes their bytes. */
     private void shrinkTo(Manifest next) throws IOException {
         var before = manifest();
+        for (var old : before.segments()) {
+            files.trash()
+                    .truncating(
+                            old.name().log(files.directory()),
+                            next.names(old.name())
+                                    ? next.segment(old.baseOffset())
+                                            .orElseThrow()
+                                            .sizeBytes()
+                                    : 0);
+        }
         var commit = commits.store(next);
         tailStartMin = 0;
         view = LogView.of(files, next);

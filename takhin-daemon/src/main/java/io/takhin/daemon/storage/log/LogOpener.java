@@ -122,9 +122,11 @@ public record LogOpener(Time time, Executor background) {
             if (files.damage().isPresent() && Files.exists(name.log(files.directory()))) {
                 files.trash().keep(name.log(files.directory()), "they were not flushed, and follow a damaged log");
             }
+            files.trash().truncating(name.log(files.directory()), 0);
             files.discard(name, 0);
         }
         for (var segment : tooLong) {
+            files.trash().truncating(segment.name().log(files.directory()), segment.sizeBytes());
             files.file(segment.name()).truncate(segment.sizeBytes(), durably);
         }
         if (durably) {

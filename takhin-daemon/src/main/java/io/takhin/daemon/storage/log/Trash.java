@@ -38,6 +38,8 @@ public final class Trash {
     /** When to delete each entry, on the monotonic clock. */
     private final Map<Path, Long> dueNanos = new ConcurrentHashMap<>();
 
+    private volatile boolean keepsTruncated;
+
     /** The trash of the logs in a directory. */
     public Trash(Path logs, Time time) {
         this.directory = logs.resolve(".trash");
@@ -94,6 +96,30 @@ public final class Trash {
             schedule(target, KEPT_MS);
             Files.copy(file, target);
         }
+        kept(file, target, reason);
+    }
+
+    /** Sets whether {@link #truncating} keeps anything. */
+    public void keepTruncated(boolean keep) {
+        keepsTruncated = keep;
+    }
+
+    /** Called before a truncation of a log removes the batches of a file from a position on. */
+    void truncating(Path file, long position) throws IOException {
+        if (!keepsTruncated || !Files.isRegularFile(file) || Files.size(file) <= position) {
+            return;
+        }
+        var reason = "the Raft entries that would write them again may be lost";
+        if (position == 0) {
+            keepCopy(file, reason);
+            return;
+        }
+        var target = free(KEPT, file);
+        try (var in = Files.newInputStream(file)) {
+            in.skipNBytes(position);
+            Files.copy(in, target);
+        }
+        DurableFiles.syncFile(target);
         kept(file, target, reason);
     }
 

@@ -42,6 +42,11 @@ public final class SimulatedLogs implements ReplicaStore {
     }
 
     @Override
+    public void keepTruncated(boolean keep) {
+        // Its Raft logs lose no entries.
+    }
+
+    @Override
     public Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) {
         var failed = new LinkedHashMap<PartitionId, Exception>();
