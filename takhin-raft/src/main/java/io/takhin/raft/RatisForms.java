@@ -1,6 +1,7 @@
 package io.takhin.raft;
 
 import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -63,6 +64,10 @@ public final class RatisForms {
     }
 
     public static LogPosition position(TermIndexProto entry) {
+        return new LogPosition(entry.getTerm(), entry.getIndex());
+    }
+
+    public static LogPosition position(LogEntryProto entry) {
         return new LogPosition(entry.getTerm(), entry.getIndex());
     }
 }

@@ -12,7 +12,9 @@ import io.takhin.common.json.Doc;
 import io.takhin.daemon.app.DirectoryRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** {@code recover force}: changes a directory in this process, without a daemon. */
 public final class RecoverForceCommand implements Command {
@@ -32,7 +34,10 @@ public final class RecoverForceCommand implements Command {
             String backup,
 
             @Doc("Whether the replicas are distributed, so that the other survivors need recover rejoin.")
-            boolean distributed) {}
+            boolean distributed,
+
+            @Doc("What the node is known to have lost, one line per Raft group.")
+            List<String> lost) {}
 
     @Override
     public Description description() {
@@ -57,14 +62,18 @@ public final class RecoverForceCommand implements Command {
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var directory = invocation.get(DATA_DIR);
-        var node = DirectoryRecovery.inspect(List.of(directory)).nodes().getFirst();
+        var survey = DirectoryRecovery.inspect(List.of(directory));
+        var node = survey.nodes().getFirst();
         var forced = DirectoryRecovery.force(directory, true);
         if (!invocation.get(DryRun.OFFLINE)) {
             ClusterConfirmation.require(
                     invocation,
                     "Node " + node.nodeId()
                             + " becomes the only voter of its cluster. Data that it does not have is"
-                            + " lost, unless other nodes rejoin with it. They can't continue as they are.",
+                            + " lost, unless other nodes rejoin with it. They can't continue as they are."
+                            + survey.lost().stream()
+                                    .map(line -> " Lost in " + line + ".")
+                                    .collect(Collectors.joining()),
                     node.clusterId(),
                     directory);
             forced = DirectoryRecovery.force(directory, false);
@@ -76,18 +85,20 @@ public final class RecoverForceCommand implements Command {
                         String.valueOf(node.nodeId()),
                         node.clusterId(),
                         forced.backup().toString(),
-                        forced.distributed()));
+                        forced.distributed(),
+                        survey.lost()));
     }
 
     private static List<Block> layout(Result result, boolean wide) {
         var made = new Block.Line((result.dryRun() ? "would make node " : "made node ") + result.node()
                 + " the only voter of cluster " + result.clusterId() + "; the previous Raft logs were copied to "
                 + result.backup());
-        return result.distributed()
-                ? List.of(
-                        made,
-                        new Block.Line("other nodes have partitions that it has not: start it, then run"
-                                + " takhin recover rejoin on each of them"))
-                : List.of(made);
+        var blocks = new ArrayList<Block>(List.of(made));
+        result.lost().forEach(line -> blocks.add(new Block.Line("lost: " + line)));
+        if (result.distributed()) {
+            blocks.add(new Block.Line("other nodes have partitions that it has not: start it, then run"
+                    + " takhin recover rejoin on each of them"));
+        }
+        return blocks;
     }
 }

@@ -61,7 +61,7 @@ public final class RecoverInspectCommand implements Command {
             @Nullable @Doc("The node with the most complete log in most Raft groups.")
             String best,
 
-            @Doc("What other nodes have and the best survivor lacks, one line per Raft group and node.")
+            @Doc("What the best survivor has lost, or lacks of other nodes, one line per Raft group and node.")
             List<String> lost,
 
             @Doc("Directories without cluster data.") List<String> empty) {}

@@ -71,6 +71,7 @@ public final class DirectoryReset {
      *     files but no node
      */
     public static Result reset(Path path, boolean force, boolean dryRun) throws IOException {
+        DaemonLog.hold();
         if (!Files.isDirectory(path)) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, "no such directory: " + path);
         }
@@ -117,7 +118,8 @@ public final class DirectoryReset {
                 true,
                 kept.directory(),
                 List.of(
-                        "against another node, run: takhin remove-server " + id,
+                        "if the other voters are no majority, stop them and run takhin recover force on one; otherwise,"
+                                + " against another node, run: takhin remove-server " + id,
                         "start this node, without raft.initialVoters if that lists no other node; in a cluster with a"
                                 + " key, with --cluster-key-file or --join-file",
                         "unless it joins by itself, run the command that its health shows: takhin add-voter " + id

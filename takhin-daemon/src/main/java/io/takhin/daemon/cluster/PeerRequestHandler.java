@@ -150,7 +150,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
             return CompletableFuture.completedFuture(new byte[0]);
         }
         if (query instanceof ReplicaQuery.ReleaseLog) {
-            return group.maintenance().releaseLog().thenApply(_ -> new byte[0]);
+            return BlockingCall.async(background, group.snapshotter()::repair)
+                    .thenCompose(_ -> group.maintenance().releaseLog())
+                    .thenApply(_ -> new byte[0]);
         }
         // A status request never waits for other work, because a node that does not reply counts as unreachable.
         return query instanceof ReplicaQuery.Status

@@ -37,6 +37,7 @@ import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.testing.SmallDisks;
@@ -103,7 +104,7 @@ class DirectoryRestoreTest {
         var group = new RaftGroupIds(restored.clusterId(), NODE.dataGroups()).data(0);
         var snapshot = new SnapshotDirectory(directory.resolve("snapshots").resolve(RaftGroupIds.METADATA)).newest();
         assertTrue(MetadataGroup.imageOf(snapshot.orElseThrow().body()).nextProducerId() >= 100_000_000);
-        assertTrue(OfflineLog.read(NodeVolumes.raft(directory).resolve(group.toString()))
+        assertTrue(OfflineLog.read(NodeVolumes.raft(directory).resolve(group.toString()), LogPosition.START)
                         .term()
                 >= 10_000);
     }

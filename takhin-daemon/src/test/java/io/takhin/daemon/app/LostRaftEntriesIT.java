@@ -11,9 +11,11 @@ import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicDescription;
+import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -131,6 +133,40 @@ class LostRaftEntriesIT {
         return cluster.call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(AcknowledgedWrites.TOPIC))
                 .partitions()
                 .getFirst();
+    }
+
+    @Test
+    void aSnapshotThatIsReportedExists() throws Exception {
+        // Given
+        form(1);
+        cluster.snapshot();
+        var snapshots = cluster.data(1).resolve("snapshots");
+        DurableFiles.deleteTree(snapshots);
+
+        // When
+        cluster.snapshot();
+
+        // Then
+        for (var group : GROUPS) {
+            assertTrue(new SnapshotDirectory(snapshots.resolve(group)).newest().isPresent(), group);
+        }
+    }
+
+    @Test
+    void theInspectionPrefersTheIntactNodeAndNamesTheLossOfTheOther() throws Exception {
+        // Given
+        writeWithoutNode2();
+        Files.write(openSegment(1, "data-0"), new byte[0]);
+
+        // When
+        var both = DirectoryRecovery.inspect(List.of(cluster.data(1), cluster.data(3)));
+        var damaged = DirectoryRecovery.inspect(List.of(cluster.data(1)));
+
+        // Then
+        assertEquals(3, both.best().orElseThrow());
+        assertTrue(
+                damaged.lost().getFirst().matches("data-0: entries after .* up to at least .*log_inprogress.*"),
+                damaged::toString);
     }
 
     @Test

@@ -301,6 +301,8 @@ public final class AppliedState {
                     snapshotter.newest().map(newest -> newest.at().index()).orElse(-1L);
             if (isWritable() && last.index() > before && !isHeld()) {
                 snapshotter.writeNow(last, machine.capture());
+            } else if (!copying) {
+                var _ = snapshotter.repair();
             }
         } finally {
             lock.unlock();

@@ -3,20 +3,40 @@ package io.takhin.raft.file;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.loss.RaftMeta;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentScan;
 import org.apache.ratis.server.raftlog.segmented.SegmentScan.End;
 
 /**
- * What the files of a replica say about the entries that it has acknowledged. Pure.
+ * What the files of a replica say about the entries that it has acknowledged.
  *
  * @param segments all files of its log, ordered by their first usable entry
  * @param snapshot the last entry of its newest intact snapshot, or {@link LogPosition#START}
  */
 record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark mark) {
+
+    /** Reads a log; the listener gets its intact entries in any order. */
+    static LogAssessment read(Path current, LogPosition snapshot, Consumer<LogEntryProto> listener) throws IOException {
+        var segments = new ArrayList<SegmentScan>();
+        try (var files = Files.newDirectoryStream(current, SegmentScan::isSegment)) {
+            for (var file : files) {
+                segments.add(SegmentScan.of(file, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX, listener));
+            }
+        }
+        segments.sort(Comparator.comparingLong(SegmentScan::first)
+                .thenComparingLong(segment -> -segment.last().index()));
+        return new LogAssessment(segments, snapshot, LogMark.read(current));
+    }
 
     /** The files whose usable entries continue the snapshot without a gap. */
     List<SegmentScan> usable() {
@@ -49,7 +69,7 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         var reached = end().max(mark.synced());
         for (var segment : segments) {
             reached = segment.isEmpty() ? reached : reached.max(segment.last());
-            if (segment.end() == End.DAMAGED && !mark.isExact()) {
+            if (segment.end() == End.DAMAGED && !isMarkExact()) {
                 reached = reached.max(
                         new LogPosition(reached.term(), segment.last().index() + 1));
             }
@@ -59,13 +79,23 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
 
     /** Whether it has acknowledged nothing beyond {@link #reached}. */
     boolean isBounded() {
-        if (mark.isExact()) {
+        if (isMarkExact()) {
             // A mark before the snapshot may come from an older copy of the whole log.
             return !snapshot.isAheadOf(mark.synced());
         }
         return !segments.isEmpty()
                 && segments.getLast().end() == End.MARKED
                 && segments.getLast().last().equals(reached());
+    }
+
+    /** Whether the mark is exact and no file shows that it is an older version. */
+    private boolean isMarkExact() {
+        long index = mark.synced().index();
+        return mark.isExact()
+                && segments.stream()
+                        .noneMatch(segment -> segment.first() > index
+                                || (mark.boot() == LogMark.CLOSED
+                                        && segment.last().index() > index));
     }
 
     /** Whether the log begins after entries that no snapshot has. */
@@ -90,10 +120,13 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
                 .orElse("entry " + next + " is in no snapshot and in no file in " + current));
     }
 
-    /** The doubt of a replica in this term; empty if it has all that it has acknowledged. */
-    Optional<LogDoubt> doubt(long term, Path current) {
+    /** The doubt of a replica, including a stored one; empty if it has all that it has acknowledged. */
+    Optional<LogDoubt> doubt(RaftMeta meta, Path current) {
+        long term = meta.term();
         var atMost = isBounded() || term == 0 ? reached() : new LogPosition(term, Long.MAX_VALUE);
         var cause = damage(current).orElse("the last write in " + current + " is incomplete or damaged");
-        return Optional.of(new LogDoubt(reached(), atMost, cause)).filter(_ -> atMost.isAheadOf(end()));
+        return Stream.concat(Stream.ofNullable(meta.doubt()), Stream.of(new LogDoubt(reached(), atMost, cause)))
+                .filter(doubt -> doubt.atMost().isAheadOf(end()))
+                .reduce(LogDoubt::and);
     }
 }

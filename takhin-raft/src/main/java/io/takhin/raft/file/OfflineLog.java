@@ -4,14 +4,12 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
+import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.LogMark;
 import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +18,6 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.server.raftlog.segmented.SegmentFile;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -46,77 +40,70 @@ public final class OfflineLog {
      */
     private static final int TERMS_SKIPPED = 10_000;
 
-    private static final int CHECKSUM_BYTES = 4;
-
     private final Path current;
-    private final List<LogSegmentPath> segments;
-    private long term;
+    private final RaftMeta meta;
+    private final LogAssessment files;
     private @Nullable LogEntryProto configuration;
-    private LogPosition last = LogPosition.START;
     private LogPosition lastCommand = LogPosition.START;
-    private long lastSegmentBytes;
 
-    private OfflineLog(Path current, List<LogSegmentPath> segments) {
+    private OfflineLog(Path current, RaftMeta meta, LogPosition snapshot) throws IOException {
         this.current = current;
-        this.segments = segments;
+        this.meta = meta;
+        this.configuration = meta.configurationEntry().orElse(null);
+        this.files = LogAssessment.read(current, snapshot, this::note);
     }
 
     /**
-     * Reads a group's complete log.
+     * Reads a group's log as a start would, without changing it.
      *
      * @param directory the group's directory
-     * @throws IOException if it is incomplete or damaged
+     * @param snapshot the last entry of its newest snapshot, or {@link LogPosition#START}
      */
-    public static OfflineLog read(Path directory) throws IOException {
+    public static OfflineLog read(Path directory, LogPosition snapshot) throws IOException {
         var current = directory.resolve("current");
-        var log = new OfflineLog(current, RaftFiles.segments(current));
-        var meta = RaftMeta.read(current);
-        log.term = meta.term();
-        log.configuration = meta.configurationEntry().orElse(null);
-        for (var segment : log.segments) {
-            log.readSegment(segment);
-        }
-        return log;
+        return new OfflineLog(current, RaftMeta.read(current), snapshot);
     }
 
-    /** Creates an empty log in a new directory. */
-    public static OfflineLog create(Path directory) throws IOException {
+    /** Creates an empty log that continues a snapshot, in a new directory. */
+    public static OfflineLog create(Path directory, LogPosition snapshot) throws IOException {
         var current = directory.resolve("current");
         DurableFiles.createDirectories(current);
-        return new OfflineLog(current, List.of());
+        return new OfflineLog(current, RaftMeta.EMPTY, snapshot);
     }
 
-    private void readSegment(LogSegmentPath segment) throws IOException {
-        lastSegmentBytes = SegmentedRaftLogFormat.getHeaderLength();
-        SegmentFile.read(segment.getPath().toFile(), RaftFiles.ENTRY_BYTES_MAX, entry -> {
-            int size = entry.getSerializedSize();
-            lastSegmentBytes += CodedOutputStream.computeUInt32SizeNoTag(size) + size + CHECKSUM_BYTES;
-            last = new LogPosition(entry.getTerm(), entry.getIndex());
-            if (entry.hasConfigurationEntry()) {
-                configuration = entry;
-            } else if (entry.hasStateMachineLogEntry()) {
-                lastCommand = last;
-            }
-        });
+    private void note(LogEntryProto entry) {
+        var at = RatisForms.position(entry);
+        if (entry.hasStateMachineLogEntry()) {
+            lastCommand = lastCommand.max(at);
+        } else if (entry.hasConfigurationEntry()
+                && (configuration == null || at.isAheadOf(RatisForms.position(configuration)))) {
+            configuration = entry;
+        }
     }
 
     /** The node's current term. */
     public long term() {
-        return term;
+        return meta.term();
     }
 
-    /** The position of the last entry, or of the newest snapshot if that is later. */
-    public LogPosition end(Optional<LogPosition> snapshot) {
-        return snapshot.filter(at -> at.index() > last.index()).orElse(last);
+    /** The position of the last entry that continues the snapshot without a gap, or that of the snapshot. */
+    public LogPosition end() {
+        return files.end();
+    }
+
+    /** Empty if the node has acknowledged nothing beyond {@link #end}. */
+    public Optional<LogDoubt> doubt() {
+        return files.doubt(meta, current);
     }
 
     /**
      * The position of the last entry for the state machine, unlike those that an election appends. It is that of the
-     * newest snapshot if the log does not show it.
+     * snapshot if the log does not show it.
      */
-    public LogPosition lastCommand(Optional<LogPosition> snapshot) {
-        return snapshot.filter(at -> at.index() > last.index() || lastCommand.equals(LogPosition.START))
-                .orElse(lastCommand);
+    public LogPosition lastCommand() {
+        return files.usable().isEmpty() || lastCommand.equals(LogPosition.START)
+                ? lastCommand.max(files.snapshot())
+                : lastCommand;
     }
 
     /** The voters in the newest configuration. */
@@ -139,11 +126,11 @@ public final class OfflineLog {
 
     /**
      * Appends a configuration with one voter in a much later term, followed by entries with these contents. On disk on
-     * return. The new term has no vote.
+     * return. The new term has no vote, and a doubt ends.
      */
-    public void force(RaftMember voter, Optional<LogPosition> snapshot, List<ByteBuffer> commands) throws IOException {
-        var end = end(snapshot);
-        long newTerm = Math.max(term, end.term()) + TERMS_SKIPPED;
+    public void force(RaftMember voter, List<ByteBuffer> commands) throws IOException {
+        var end = end();
+        long newTerm = Math.max(term(), files.reached().term()) + TERMS_SKIPPED;
         var entries = new ArrayList<LogEntryProto>();
         var conf = LogEntryProto.newBuilder();
         conf.getConfigurationEntryBuilder().addPeers(RatisForms.peer(voter).getRaftPeerProto());
@@ -162,34 +149,13 @@ public final class OfflineLog {
                     .setIndex(end.index() + 1 + entries.size())
                     .build());
         }
-        closeLast();
+        RaftLogRecovery.reduce(files, current, true);
+        // A log must never be of a later term than the stored one.
+        RaftMeta.file(current).write(meta.withVote(newTerm, ""));
         RaftFiles.writeOpenSegment(current, entries);
         RaftFiles.writeState(
                 current,
                 RaftMeta.EMPTY.withConfiguration(entries.getFirst()),
                 new LogPosition(newTerm, entries.getLast().getIndex()));
-    }
-
-    /** Closes the open segment: truncates it after its last entry and renames it. */
-    private void closeLast() throws IOException {
-        if (segments.isEmpty()) {
-            return;
-        }
-        var open = segments.getLast();
-        var name = String.valueOf(open.getPath().getFileName());
-        if (!name.startsWith(RaftFiles.OPEN)) {
-            return;
-        }
-        try (var file = FileChannel.open(open.getPath(), StandardOpenOption.WRITE)) {
-            file.truncate(lastSegmentBytes);
-            file.force(true);
-        }
-        long first = Long.parseLong(name.substring(RaftFiles.OPEN.length()));
-        if (last.index() < first) {
-            DurableFiles.delete(open.getPath());
-        } else {
-            Files.move(open.getPath(), current.resolve("log_" + first + "-" + last.index()));
-            DurableFiles.syncDirectory(current);
-        }
     }
 }

@@ -4,15 +4,11 @@ import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogDoubt;
-import io.takhin.raft.loss.LogMark;
 import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.server.raftlog.segmented.SegmentScan;
 import org.slf4j.LoggerFactory;
@@ -24,6 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftLogRecovery {
 
+    private static final String KEPT = "damaged";
+
     private RaftLogRecovery() {}
 
     /**
@@ -32,16 +30,18 @@ public final class RaftLogRecovery {
      * @param current the directory of the log
      * @param snapshot the last entry of the newest intact snapshot, or {@link LogPosition#START}
      * @param snapshots the directory of the snapshots, for messages
-     * @throws DamagedFileException if the vote is lost, or the only voter has lost its snapshot; nothing is changed
+     * @param alone whether this is the only node of its cluster
+     * @throws DamagedFileException if the vote is lost, or the only node has lost its snapshot; nothing is changed
      */
-    public static Optional<String> run(Path current, LogPosition snapshot, Path snapshots) throws IOException {
+    public static Optional<String> run(Path current, LogPosition snapshot, Path snapshots, boolean alone)
+            throws IOException {
         var file = RaftMeta.file(current);
         var meta = RaftMeta.read(current);
-        var log = new LogAssessment(scan(current, snapshot), snapshot, LogMark.read(current));
+        var log = LogAssessment.read(current, snapshot, _ -> {});
         if (log.reached().term() > meta.term()) {
             throw new DamagedFileException(file.path(), "is older than the node's entries, so a vote may be lost");
         }
-        if (log.lacksSnapshot() && isAlone(meta)) {
+        if (log.lacksSnapshot() && alone) {
             // A start would truncate the only partition logs to the state before the gap.
             throw new DamagedFileException(
                     snapshots,
@@ -54,38 +54,20 @@ public final class RaftLogRecovery {
                         .addKeyValue("file", copy)
                         .log("Replaced a damaged or outdated file by its copy"));
         var damage = log.damage(current);
-        var kept = current.resolveSibling("damaged");
-        var before = meta.doubt();
-        if (damage.isPresent() && before == null) {
-            DurableFiles.deleteTree(kept);
+        if (damage.isPresent() && meta.doubt() == null) {
+            DurableFiles.deleteTree(current.resolveSibling(KEPT));
         }
-        var doubt = log.doubt(meta.term(), current);
+        var doubt = log.doubt(meta, current);
         if (doubt.isPresent()) {
-            file.write(meta.withDoubt(before == null ? doubt.get() : before.and(doubt.get())));
+            file.write(meta.withDoubt(doubt.get()));
         }
-        reduce(log, kept);
+        reduce(log, current, false);
         return damage;
     }
 
-    private static boolean isAlone(RaftMeta meta) throws IOException {
-        return meta.configurationEntry()
-                .filter(entry -> entry.getConfigurationEntry().getPeersCount() == 1)
-                .isPresent();
-    }
-
-    private static List<SegmentScan> scan(Path current, LogPosition snapshot) throws IOException {
-        var segments = new ArrayList<SegmentScan>();
-        try (var files = Files.newDirectoryStream(current, SegmentScan::isSegment)) {
-            for (var file : files) {
-                segments.add(SegmentScan.of(file, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX));
-            }
-        }
-        segments.sort(Comparator.comparingLong(SegmentScan::first)
-                .thenComparingLong(segment -> -segment.last().index()));
-        return segments;
-    }
-
-    private static void reduce(LogAssessment log, Path kept) throws IOException {
+    /** Leaves only the usable entries; with {@code close}, in closed files. */
+    static void reduce(LogAssessment log, Path current, boolean close) throws IOException {
+        var kept = current.resolveSibling(KEPT);
         var usable = log.usable();
         boolean lost = log.reached().isAheadOf(log.end());
         for (var segment : log.segments().reversed()) {
@@ -99,8 +81,10 @@ public final class RaftLogRecovery {
         for (var segment : usable) {
             boolean open = segment.end() != SegmentScan.End.CLOSED;
             // The server itself truncates an incomplete write, which needs no free space.
-            if (segment.isDamaged() || (open && (lost || !segment.equals(usable.getLast())))) {
-                keep(segment.file(), kept);
+            if (segment.isDamaged() || (open && (lost || close || !segment.equals(usable.getLast())))) {
+                if (lost || segment.isDamaged()) {
+                    keep(segment.file(), kept);
+                }
                 DurableFiles.replace(segment.closedFile(), segment.closedBytes());
                 if (!segment.closedFile().equals(segment.file())) {
                     DurableFiles.delete(segment.file());

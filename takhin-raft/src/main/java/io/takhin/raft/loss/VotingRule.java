@@ -57,7 +57,11 @@ public final class VotingRule {
 
     private static Verdict review(LogReport best, List<LogReport> reports) {
         // Even a minority of absent voters counts: it may include a leader that still counts the lost acknowledgement.
-        var absent = absent(best.voters().stream(), reports);
+        var absent = absent(
+                reports.stream()
+                        .filter(report -> report.configurationIndex() >= best.configurationIndex())
+                        .flatMap(report -> report.voters().stream()),
+                reports);
         if (!absent.isEmpty()) {
             return new Absent(absent);
         }

@@ -1,6 +1,5 @@
 package io.takhin.raft.peer;
 
-import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -80,8 +79,7 @@ final class PeerRequests {
                                 request.hasPreviousLog()
                                         ? Stream.of(RatisForms.position(request.getPreviousLog()))
                                         : Stream.empty(),
-                                request.getEntriesList().stream()
-                                        .map(entry -> new LogPosition(entry.getTerm(), entry.getIndex()))));
+                                request.getEntriesList().stream().map(RatisForms::position)));
         return server.appendEntriesAsync(request);
     }
 
@@ -113,6 +111,7 @@ final class PeerRequests {
     RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         var division = division(request.getServerRequest());
         var guard = guard(division);
+        guard.lostConfiguration().ifPresent(lost -> Votes.restore(division, lost));
         if (!guard.mayVoteFor(RatisForms.position(request.getCandidateLastEntry()))) {
             return answer(division, request, false);
         }

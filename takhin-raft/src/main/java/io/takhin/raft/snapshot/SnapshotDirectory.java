@@ -67,24 +67,19 @@ public final class SnapshotDirectory implements SnapshotStore {
         write(copy(snapshot.at()), bytes);
     }
 
-    /**
-     * Rewrites the missing or damaged copies of a snapshot, and returns one that was damaged. A failure is logged: the
-     * next snapshot has two copies again.
-     */
-    public Optional<Path> repair(Snapshot snapshot) {
+    @Override
+    public Optional<Path> repair(Snapshot snapshot) throws IOException {
+        DurableFiles.createDirectories(directory);
         var bytes = snapshot.toBytes();
         Optional<Path> damaged = Optional.empty();
         for (var file : List.of(file(snapshot.at()), copy(snapshot.at()))) {
-            try {
-                if (!Files.exists(file)) {
-                    // A crash between the two writes leaves this as well.
-                    write(file, bytes);
-                } else if (!Arrays.equals(bytes, Files.readAllBytes(file))) {
-                    damaged = Optional.of(file);
-                    DurableFiles.replace(file, bytes);
-                }
-            } catch (IOException e) {
-                LOG.atWarn().addKeyValue("file", file).setCause(e).log("Could not rewrite a copy of a snapshot");
+
+            if (!Files.exists(file)) {
+                // A crash between the two writes leaves this as well.
+                write(file, bytes);
+            } else if (!Arrays.equals(bytes, Files.readAllBytes(file))) {
+                damaged = Optional.of(file);
+                DurableFiles.replace(file, bytes);
             }
         }
         return damaged;

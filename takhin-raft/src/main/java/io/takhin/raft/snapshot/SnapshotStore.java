@@ -2,6 +2,7 @@ package io.takhin.raft.snapshot;
 
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** Keeps the newest snapshots of one group. Not thread-safe. */
@@ -12,6 +13,11 @@ public interface SnapshotStore {
 
     /** Writes a snapshot, which survives a power loss on return. */
     void write(Snapshot snapshot) throws IOException;
+
+    /** Rewrites the missing or damaged copies of a snapshot, and returns one that was damaged. Durable on return. */
+    default Optional<Path> repair(Snapshot snapshot) throws IOException {
+        return Optional.empty();
+    }
 
     /** When the snapshot at an entry was written, in ms since the epoch. */
     long writtenMs(LogPosition at) throws IOException;

@@ -3,6 +3,7 @@ package io.takhin.raft.snapshot;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -106,6 +107,14 @@ public final class Snapshotter {
         return problem;
     }
 
+    /**
+     * Writes the newest snapshot again where its files are missing or damaged, and returns one that was damaged.
+     * Blocks.
+     */
+    public synchronized Optional<Path> repair() throws IOException {
+        return newest.isPresent() ? store.repair(newest.get()) : Optional.empty();
+    }
+
     /** Suspends snapshots for this reason. */
     public void hold(String reason) {
         problem = reason;
@@ -143,17 +152,24 @@ public final class Snapshotter {
         }
     }
 
-    /** Starts writing a captured state in the background, unless another write is in progress. */
+    /**
+     * Starts writing a captured state in the background, unless another write is in progress. If the newest snapshot
+     * has that state, repairs its files instead.
+     */
     public void write(LogPosition at, RaftGroupMachine.Captured captured) {
-        if (newest.filter(before -> before.at().index() >= at.index()).isPresent()
-                || !underWay.compareAndSet(false, true)) {
+        if (!underWay.compareAndSet(false, true)) {
             return;
         }
         problem = "";
         try {
             background.execute(() -> {
                 try {
-                    writeNow(at, captured);
+                    if (newest.filter(before -> before.at().index() >= at.index())
+                            .isPresent()) {
+                        var _ = repair();
+                    } else {
+                        writeNow(at, captured);
+                    }
                 } catch (IOException | RuntimeException e) {
                     problem = String.valueOf(e.getMessage());
                     LOG.atError().addKeyValue("group", group).setCause(e).log("A snapshot can't be written");

@@ -8,14 +8,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OfflineLogTest {
 
     private static final RaftMember VOTER = new RaftMember(1, "127.0.0.1:7000");
-    private static final Optional<LogPosition> NO_SNAPSHOT = Optional.empty();
+    private static final LogPosition NO_SNAPSHOT = LogPosition.START;
 
     @TempDir
     Path directory;
@@ -23,28 +22,28 @@ class OfflineLogTest {
     @Test
     void theLastCommandIsNotAConfigurationThatFollowsIt() throws IOException {
         // Given
-        OfflineLog.create(directory).force(VOTER, NO_SNAPSHOT, List.of(ByteBuffer.allocate(1)));
-        OfflineLog.read(directory).force(VOTER, NO_SNAPSHOT, List.of());
+        OfflineLog.create(directory, NO_SNAPSHOT).force(VOTER, List.of(ByteBuffer.allocate(1)));
+        OfflineLog.read(directory, NO_SNAPSHOT).force(VOTER, List.of());
         var end = new LogPosition(20_000, 2);
         var beyond = new LogPosition(20_001, 9);
 
         // When
-        var log = OfflineLog.read(directory);
+        var log = OfflineLog.read(directory, NO_SNAPSHOT);
 
         // Then
-        assertEquals(end, log.end(NO_SNAPSHOT));
-        assertEquals(new LogPosition(10_000, 1), log.lastCommand(NO_SNAPSHOT));
-        assertEquals(new LogPosition(10_000, 1), log.lastCommand(Optional.of(end)));
-        assertEquals(beyond, log.lastCommand(Optional.of(beyond)));
+        assertEquals(end, log.end());
+        assertEquals(new LogPosition(10_000, 1), log.lastCommand());
+        assertEquals(new LogPosition(10_000, 1), OfflineLog.read(directory, end).lastCommand());
+        assertEquals(beyond, OfflineLog.read(directory, beyond).lastCommand());
     }
 
     @Test
     void withoutCommandsInTheLogTheSnapshotCounts() throws IOException {
         // Given
         var snapshot = new LogPosition(3, 7);
-        OfflineLog.create(directory).force(VOTER, Optional.of(snapshot), List.of());
+        OfflineLog.create(directory, snapshot).force(VOTER, List.of());
 
         // When, then
-        assertEquals(snapshot, OfflineLog.read(directory).lastCommand(Optional.of(snapshot)));
+        assertEquals(snapshot, OfflineLog.read(directory, snapshot).lastCommand());
     }
 }

@@ -61,8 +61,8 @@ class VotingRuleTest {
     void anEntryThatOneVoterKnowsToBeCommittedIsNotGivenUp() {
         // Given
         var voters = List.of(new RaftMember(1, "a"), new RaftMember(2, "b"));
-        var reports =
-                List.of(new LogReport(1, OLD, NEWEST, RECENT, 0, voters), new LogReport(2, OLD, OLD, OLD, 0, voters));
+        var reports = List.of(
+                new LogReport(1, OLD, NEWEST, RECENT, 0, 0, voters), new LogReport(2, OLD, OLD, OLD, 0, 0, voters));
 
         // When, then
         assertEquals(new VotingRule.Lost(OLD), VotingRule.review(new LogDoubt(NEWEST, ANY, ""), reports));
@@ -73,8 +73,20 @@ class VotingRuleTest {
         // Given
         var voters = List.of(new RaftMember(1, "a"), new RaftMember(2, "b"), new RaftMember(3, "c"));
         var reports = List.of(
-                new LogReport(1, OLD, OLD, OLD, 0, voters.subList(0, 2)),
-                new LogReport(2, RECENT, RECENT, OLD, 0, voters));
+                new LogReport(1, OLD, OLD, OLD, 0, 0, voters.subList(0, 2)),
+                new LogReport(2, RECENT, RECENT, OLD, 0, 0, voters));
+
+        // When, then
+        assertEquals(new VotingRule.Absent(List.of(3)), VotingRule.review(new LogDoubt(OLD, ANY, ""), reports));
+    }
+
+    @Test
+    void waitsForAVoterThatOnlyALostConfigurationNames() {
+        // Given
+        var voters = List.of(new RaftMember(1, "a"), new RaftMember(2, "b"), new RaftMember(3, "c"));
+        var reports = List.of(
+                new LogReport(1, OLD, OLD, OLD, 0, 3, voters),
+                new LogReport(2, RECENT, RECENT, OLD, 0, 0, voters.subList(0, 2)));
 
         // When, then
         assertEquals(new VotingRule.Absent(List.of(3)), VotingRule.review(new LogDoubt(OLD, ANY, ""), reports));
@@ -172,6 +184,7 @@ class VotingRuleTest {
                     doubts.get(id).atLeast().max(last),
                     LogPosition.START,
                     id == leader && leaderRemembers && !isInDoubt(id) ? TERM : 0,
+                    0,
                     members);
         }
 

@@ -75,24 +75,29 @@ public final class LostEntries {
         var requests = new LinkedHashMap<RaftReplica, List<CompletableFuture<byte[]>>>();
         groups.all()
                 .forEach(group -> group.integrity().ifPresent(log -> {
-                    store(group, log::update);
+                    attempt(group, log::update);
                     log.contradicted().ifPresent(entry -> found.put(group.name(), contradiction(group, entry)));
                     log.doubt().ifPresent(_ -> requests.put(group, request(group)));
                 }));
         var voters = new HashMap<String, List<RaftMember>>();
         long deadline = groups.time().nanoTime() + REPORT_TIMEOUT.toNanos();
-        requests.forEach((group, replies) -> group.integrity().ifPresent(log -> {
-            var reports = Stream.concat(
-                            replies.stream().flatMap(reply -> await(reply, deadline).stream()), Stream.of(log.report()))
-                    .toList();
-            voters.put(
-                    group.name(),
-                    reports.stream().flatMap(report -> report.voters().stream()).toList());
-            log.doubt()
-                    .flatMap(doubt -> review(group, log, doubt, reports))
-                    .filter(_ -> group.leaderlessMs() >= ELECTION_MS)
-                    .ifPresent(text -> found.putIfAbsent(group.name(), new Problem("raft-log-incomplete", text)));
-        }));
+        requests.forEach((group, replies) -> group.integrity()
+                .ifPresent(log -> attempt(group, () -> {
+                    var reports = Stream.concat(
+                                    replies.stream().flatMap(reply -> await(reply, deadline).stream()),
+                                    Stream.of(log.report()))
+                            .toList();
+                    voters.put(
+                            group.name(),
+                            reports.stream()
+                                    .flatMap(report -> report.voters().stream())
+                                    .toList());
+                    log.doubt()
+                            .flatMap(doubt -> review(group, log, doubt, reports))
+                            .filter(_ -> group.leaderlessMs() >= ELECTION_MS)
+                            .ifPresent(
+                                    text -> found.putIfAbsent(group.name(), new Problem("raft-log-incomplete", text)));
+                })));
         reportedVoters = voters;
         found.values().stream()
                 .filter(problem -> !problems.containsValue(problem))
@@ -103,7 +108,7 @@ public final class LostEntries {
 
     private List<CompletableFuture<byte[]>> request(RaftReplica group) {
         var voters = new TreeMap<Integer, RaftMember>();
-        Stream.concat(reportedVoters.getOrDefault(group.name(), List.of()).stream(), group.voters().stream())
+        Stream.concat(reportedVoters.getOrDefault(group.name(), List.of()).stream(), group.members().stream())
                 .forEach(voter -> voters.put(voter.id(), voter));
         voters.remove(group.nodeId());
         return voters.values().stream()
@@ -131,7 +136,7 @@ public final class LostEntries {
     private Optional<String> review(RaftReplica group, LogIntegrity log, LogDoubt doubt, List<LogReport> reports) {
         return switch (VotingRule.review(doubt, reports)) {
             case VotingRule.Complete(var at) -> {
-                store(group, () -> log.bound(at));
+                attempt(group, () -> log.bound(at));
                 yield Optional.empty();
             }
             case VotingRule.Absent(var nodes) ->
@@ -147,8 +152,12 @@ public final class LostEntries {
         };
     }
 
+    private boolean isPlaced(RaftReplica group) {
+        return group instanceof DataGroupMember && groups.image().control().isPlaced();
+    }
+
     private String acceptance(RaftReplica group) {
-        return group instanceof DataGroupMember && groups.image().control().isPlaced()
+        return isPlaced(group)
                 ? "run takhin recover group " + group.name()
                 : "stop all nodes, and run takhin recover force on the one that takhin recover inspect names";
     }
@@ -157,13 +166,17 @@ public final class LostEntries {
         return new Problem(
                 "raft-log-diverged",
                 "the leader of " + group.name() + " lacks entries up to " + entry.index() + " of term " + entry.term()
-                        + ", which were committed, and " + directory + " may have their only copy. To return to them,"
-                        + " stop all nodes and run takhin recover force on this one. Otherwise, "
+                        + ", which were committed, and " + directory + " may have their only copy. "
+                        + (isPlaced(group)
+                                ? ""
+                                : "To return to them, and lose what the other nodes have written since, stop all nodes"
+                                        + " and run takhin recover force on this one. ")
+                        + "To give them up, that is, "
                         + NodeFiles.nextStep(directory));
     }
 
     /** A write that fails, for instance on a full disk, is repeated by the next run. */
-    private static void store(RaftReplica group, RaftGroupMachine.Step write) {
+    private static void attempt(RaftReplica group, RaftGroupMachine.Step write) {
         try {
             write.run();
         } catch (IOException e) {

@@ -142,10 +142,19 @@ public final class RaftGroupReplicas {
 
     private Optional<Snapshot> recover(RaftGroupReplica<?> group) throws IOException {
         var snapshot = group.snapshotter().open();
-        for (var damage : store.recover(group.states().id(), snapshot)) {
+        store.recover(group.states().id(), snapshot).ifPresent(damage -> {
             faults.raftFileDamaged(group.states().name(), damage);
             // The records after the snapshots may be the last copy of lost entries.
             replicas.store().keepTruncated(true);
+        });
+        try {
+            group.snapshotter()
+                    .repair()
+                    .ifPresent(file -> faults.raftFileDamaged(group.states().name(), file + " is damaged"));
+        } catch (IOException e) {
+            // The node must start on a full disk too.
+            faults.raftFileDamaged(
+                    group.states().name(), "the copy of its snapshot can't be written (" + e.getMessage() + ")");
         }
         return snapshot;
     }

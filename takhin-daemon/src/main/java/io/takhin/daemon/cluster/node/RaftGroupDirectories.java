@@ -18,11 +18,9 @@ import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** The Raft groups in a node's directory. After the first start all of them must exist. */
 public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implements RaftGroupStore {
@@ -79,20 +77,20 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
     }
 
     @Override
-    public List<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException {
+    public Optional<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException {
         if (!Files.exists(directory().resolve(group.toString()))) {
             if (isFormed()) {
                 // Before the partition logs are opened, which drops their records after the snapshot.
                 throw missing(group);
             }
-            return List.of();
+            return Optional.empty();
         }
         var snapshots = snapshotDirectory(ids.name(group));
-        var damage = RaftLogRecovery.run(
-                RaftFiles.log(directory(), group), snapshot.map(Snapshot::at).orElse(LogPosition.START), snapshots);
-        var copy = snapshot.flatMap(new SnapshotDirectory(snapshots)::repair);
-        return Stream.concat(copy.stream().map(file -> file + " is damaged"), damage.stream())
-                .toList();
+        return RaftLogRecovery.run(
+                RaftFiles.log(directory(), group),
+                snapshot.map(Snapshot::at).orElse(LogPosition.START),
+                snapshots,
+                NodeFiles.isOnlyNode(options.directory()));
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.takhin.raft.file.RaftLogRecovery;
 import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -44,7 +43,7 @@ public interface RaftGroupStore {
      *
      * @param snapshot its newest intact snapshot
      */
-    List<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException;
+    Optional<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException;
 
     /** The snapshots of a Raft group. */
     SnapshotStore snapshots(UUID group);

@@ -9,7 +9,6 @@ import io.takhin.raft.file.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Creates the Raft logs of a cluster whose groups start with existing state. Their first term is higher than that of
@@ -31,10 +30,10 @@ public final class InitialRaftLogs {
      */
     public static void write(Path directory, RaftGroupIds ids, int nodeId, String address, long term)
             throws IOException {
-        var at = Optional.of(new LogPosition(term, InitialSnapshots.INDEX));
+        var at = new LogPosition(term, InitialSnapshots.INDEX);
         for (var id : ids.all().toList()) {
-            OfflineLog.create(NodeVolumes.raft(directory).resolve(id.toString()))
-                    .force(new RaftMember(nodeId, address), at, List.of());
+            OfflineLog.create(NodeVolumes.raft(directory).resolve(id.toString()), at)
+                    .force(new RaftMember(nodeId, address), List.of());
         }
     }
 }

@@ -93,7 +93,7 @@ public final class OfflineNode {
 
     private static OfflineRaftGroup describe(
             String name, OfflineLog log, Optional<LogPosition> snapshot, List<String> incomplete) {
-        var end = log.end(snapshot);
+        var end = log.end();
         return new OfflineRaftGroup(
                 name,
                 Math.max(log.term(), end.term()),
@@ -102,7 +102,8 @@ public final class OfflineNode {
                 snapshot.map(LogPosition::index).orElse(-1L),
                 log.voters(),
                 log.learners(),
-                incomplete);
+                incomplete,
+                log.doubt().orElse(null));
     }
 
     /** The directory where {@link #force} first copies the Raft logs. */
@@ -121,14 +122,14 @@ public final class OfflineNode {
         backUp();
         var ids = ids(identity);
         var recovered = identity.recovered(
-                List.of(self.id() + "@" + self.address()), log(ids.metadata()).end(snapshot(RaftGroupIds.METADATA)));
+                List.of(self.id() + "@" + self.address()), log(ids.metadata()).end());
         for (var id : ids.all().toList()) {
             // Otherwise already done by an interrupted recovery.
             if (Files.exists(directory(id))) {
                 if (id.equals(ids.metadata())) {
-                    log(id).force(self, snapshot(ids.name(id)), commands(placed));
+                    log(id).force(self, commands(placed));
                 } else if (!placed) {
-                    log(id).force(self, snapshot(ids.name(id)), List.of());
+                    log(id).force(self, List.of());
                 }
                 rename(id);
             }
@@ -182,7 +183,7 @@ public final class OfflineNode {
 
     /** The position of the last change in this node's metadata. */
     public LogPosition lastChange() throws IOException {
-        return log(ids(identity).metadata()).lastCommand(snapshot(RaftGroupIds.METADATA));
+        return log(ids(identity).metadata()).lastCommand();
     }
 
     /** The id of the metadata group after a forced recovery. */
@@ -251,7 +252,9 @@ public final class OfflineNode {
     private OfflineLog log(UUID id) throws IOException {
         var log = directory(id);
         // After an interrupted recovery, some directories already have their new ids.
-        return OfflineLog.read(Files.exists(log) ? log : directory(next(id)));
+        return OfflineLog.read(
+                Files.exists(log) ? log : directory(next(id)),
+                snapshot(ids(identity).name(id)).orElse(LogPosition.START));
     }
 
     private Path directory(UUID id) {

@@ -2,7 +2,9 @@ package io.takhin.daemon.cluster.recover;
 
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
+import io.takhin.raft.loss.LogDoubt;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a Raft group in the directory of a stopped node.
@@ -13,6 +15,7 @@ import java.util.List;
  * @param snapshotIndex the index of its newest snapshot, -1 without one: entries up to it are committed
  * @param voters the voters in the newest configuration
  * @param incomplete the partitions that lack records on this node, {@code TOPIC-PARTITION} each
+ * @param doubt null unless it may have acknowledged later entries
  */
 public record OfflineRaftGroup(
         String name,
@@ -22,7 +25,8 @@ public record OfflineRaftGroup(
         long snapshotIndex,
         List<RaftMember> voters,
         List<RaftMember> learners,
-        List<String> incomplete) {
+        List<String> incomplete,
+        @Nullable LogDoubt doubt) {
 
     /** Copies the lists. */
     public OfflineRaftGroup {

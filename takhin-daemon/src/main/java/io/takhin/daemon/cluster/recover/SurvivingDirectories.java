@@ -24,6 +24,10 @@ public final class SurvivingDirectories {
         for (var node : nodes.entrySet()) {
             int leading = (int)
                     node.getValue().stream().filter(group -> !isBehind(group)).count();
+            // The groups in which a damaged node is ahead may differ only by an election.
+            if (node.getValue().stream().anyMatch(group -> group.doubt() != null && isBehind(group))) {
+                leading = 0;
+            }
             if (leading > most) {
                 most = leading;
                 best = OptionalInt.of(node.getKey());
@@ -42,6 +46,13 @@ public final class SurvivingDirectories {
                         .filter(theirs -> theirs.name().equals(group.name()) && theirs.isAheadOf(group))
                         .forEach(theirs -> lines.add(theirs.name() + ": entries after " + group.lastIndex() + " up to "
                                 + theirs.lastIndex() + ", which node " + other.getKey() + " has"));
+            }
+            var doubt = group.doubt();
+            if (doubt != null) {
+                long had = doubt.atLeast().index();
+                lines.add(group.name() + ": entries after " + group.lastIndex()
+                        + (had > group.lastIndex() ? " up to at least " + had : ", if any") + ", since "
+                        + doubt.cause());
             }
             if (!group.incomplete().isEmpty()) {
                 lines.add(group.name() + ": records of " + String.join(", ", group.incomplete()) + ", which node "

@@ -89,6 +89,7 @@ class NodeFormatsTest {
                     new LogPosition(2, 9),
                     new LogPosition(2, 6),
                     1,
+                    4,
                     List.of(new RaftMember(3, "b:1"))),
             new RaftMeta(2, "n1", "CAE=", new LogDoubt(new LogPosition(2, 7), new LogPosition(2, 9), "damaged")),
             new ReplicaQuery.SnapshotProgress(8, 7, "full"),

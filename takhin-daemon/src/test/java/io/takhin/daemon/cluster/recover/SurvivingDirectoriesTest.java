@@ -11,7 +11,7 @@ class SurvivingDirectoriesTest {
 
     private static List<OfflineRaftGroup> log(long lastTerm, long lastIndex, String... incomplete) {
         return List.of(new OfflineRaftGroup(
-                "data-0", lastTerm, lastTerm, lastIndex, lastIndex, List.of(), List.of(), List.of(incomplete)));
+                "data-0", lastTerm, lastTerm, lastIndex, lastIndex, List.of(), List.of(), List.of(incomplete), null));
     }
 
     @Test

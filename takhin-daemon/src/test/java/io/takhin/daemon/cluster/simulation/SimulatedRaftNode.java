@@ -18,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -219,8 +218,8 @@ final class SimulatedRaftNode implements RaftNode, RaftGroupStore {
     }
 
     @Override
-    public List<String> recover(UUID group, Optional<Snapshot> snapshot) {
-        return List.of();
+    public Optional<String> recover(UUID group, Optional<Snapshot> snapshot) {
+        return Optional.empty();
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.jspecify.annotations.NullMarked;
@@ -54,6 +55,27 @@ public final class Votes {
             if (server.getInfo().isCandidate()) {
                 var _ = server.changeToFollowerAndPersistMetadata(
                         server.getState().getCurrentTerm(), false, "its vote is written");
+            }
+        }
+    }
+
+    /** Returns to a configuration that Ratis has dropped, because a leader was sending the entries before it again. */
+    public static void restore(RaftServer.Division division, RaftConfiguration configuration) {
+        var server = (RaftServerImpl) division;
+        synchronized (server) {
+            if (configuration.getLogEntryIndex() > server.getRaftConf().getLogEntryIndex()) {
+                server.getState().setRaftConf(configuration);
+            }
+        }
+    }
+
+    /** Makes a leader a follower. */
+    public static void stepDown(RaftServer.Division division, String reason) throws IOException {
+        var server = (RaftServerImpl) division;
+        synchronized (server) {
+            if (server.getInfo().isLeader()) {
+                var _ = server.changeToFollowerAndPersistMetadata(
+                        server.getState().getCurrentTerm(), false, reason);
             }
         }
     }

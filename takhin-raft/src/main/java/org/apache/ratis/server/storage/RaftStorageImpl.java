@@ -1,5 +1,8 @@
 package org.apache.ratis.server.storage;
 
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import io.takhin.raft.RatisForms;
 import io.takhin.raft.loss.RaftMeta;
 import java.io.File;
 import java.io.IOException;
@@ -80,10 +83,22 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
         change(before -> before.withVote(vote.getTerm(), vote.getVotedFor().toString()));
     }
 
-    /** Stores a configuration, so that its entry can be purged. After a failure, the next change stores it. */
+    /**
+     * Stores a configuration, so that its entry can be purged. After a failure, the next change stores it. An earlier
+     * one, from a replay or a repair, is ignored: with it, a replica whose log is incomplete could take itself for the
+     * only voter.
+     */
     public synchronized void writeRaftConfiguration(LogEntryProto entry) {
-        unwritten = entry;
+        // One that comes with a snapshot has no term; it is of the present leader's.
+        var dated =
+                entry.getTerm() == 0 ? entry.toBuilder().setTerm(meta.term()).build() : entry;
         try {
+            if (meta.configurationEntry()
+                    .filter(stored -> RatisForms.position(stored).isAheadOf(RatisForms.position(dated)))
+                    .isPresent()) {
+                return;
+            }
+            unwritten = dated;
             change(UnaryOperator.identity());
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("directory", current()).setCause(e).log("Could not store a Raft configuration");

@@ -13,8 +13,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.NullMarked;
@@ -64,26 +67,37 @@ public final class LogGuard implements LogIntegrity {
                 && doubt().map(doubt -> VotingRule.allows(doubt, candidate)).orElse(true);
     }
 
+    /** The stored configuration, if the log has lost its entry. */
+    public Optional<RaftConfiguration> lostConfiguration() throws IOException {
+        return storage.meta()
+                .configurationEntry()
+                .filter(entry ->
+                        doubt().isPresent() && RatisForms.position(entry).isAheadOf(last()))
+                .map(LogProtoUtils::toRaftConfiguration);
+    }
+
     /** Whether the replica may vote for itself. */
     public boolean mayCampaign() {
         return mayVoteFor(last());
     }
 
     @Override
-    public LogReport report() {
+    public LogReport report() throws IOException {
         var division = Objects.requireNonNull(server);
         // Read before the end of the log, which must include what they imply.
         var doubt = doubt();
         long ledTerm = doubt.isPresent() ? 0 : ledTerm();
         var committed = committed();
         var last = last();
+        var configuration = lostConfiguration().orElseGet(division::getRaftConf);
         return new LogReport(
                 RatisForms.nodeId(division.getId()),
                 last,
                 doubt.map(LogDoubt::atLeast).orElse(last).max(last),
                 committed,
                 ledTerm,
-                division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).stream()
+                configuration.getLogEntryIndex(),
+                configuration.getAllPeers(RaftPeerRole.FOLLOWER).stream()
                         .map(RatisForms::member)
                         .toList());
     }
@@ -123,6 +137,9 @@ public final class LogGuard implements LogIntegrity {
             }
         }
         if (contradicted != null) {
+            if (server != null) {
+                Votes.stepDown(server, "another leader has a different log");
+            }
             throw refusal();
         }
     }

@@ -4,7 +4,9 @@ import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.apache.ratis.io.CorruptedFileException;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,12 +43,14 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
     }
 
     /**
-     * Reads a whole file.
+     * Reads a whole file, and passes the intact entries that it meets to a listener.
      *
      * @param snapshotIndex the last entry that a snapshot covers, or -1
      * @throws IOException if it can't be read; not for damage
      */
-    public static SegmentScan of(Path file, long snapshotIndex, SizeInBytes entryBytesMax) throws IOException {
+    public static SegmentScan of(
+            Path file, long snapshotIndex, SizeInBytes entryBytesMax, Consumer<LogEntryProto> listener)
+            throws IOException {
         try (var in = SegmentedRaftLogReader.open(file.toFile(), entryBytesMax)) {
             try {
                 if (!in.verifyHeader()) {
@@ -55,9 +59,9 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
             } catch (CorruptedFileException e) {
                 return empty(file, in, End.DAMAGED);
             }
-            var scan = read(file, in);
+            var scan = read(file, in, listener);
             boolean skips = scan.end != End.CLOSED && in.nextIndex() <= snapshotIndex && in.skipTo(snapshotIndex + 1);
-            return skips ? read(file, in) : scan;
+            return skips ? read(file, in, listener) : scan;
         }
     }
 
@@ -65,7 +69,8 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
         return new SegmentScan(file, in.nextIndex(), new LogPosition(0, in.nextIndex() - 1), 0, 0, end);
     }
 
-    private static SegmentScan read(Path file, SegmentedRaftLogReader in) throws IOException {
+    private static SegmentScan read(Path file, SegmentedRaftLogReader in, Consumer<LogEntryProto> listener)
+            throws IOException {
         long first = in.nextIndex();
         long fromByte = in.position();
         long term = 0;
@@ -73,6 +78,7 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
         try {
             for (var entry = in.readEntry(); entry != null; entry = in.readEntry()) {
                 term = entry.getTerm();
+                listener.accept(entry);
             }
             end = in.end();
         } catch (CorruptedFileException e) {

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.raft.LogPosition;
+import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.file.RaftLogRecovery;
 import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,13 +33,16 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.impl.SingleServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -105,17 +110,20 @@ class LostEntriesTest {
             damage(file, fault);
 
             // When
-            var damage = RaftLogRecovery.run(current, snapshot, directory);
+            var offline = OfflineLog.read(directory.resolve("raft"), snapshot);
+            var damage = RaftLogRecovery.run(current, snapshot, directory, false);
             open();
             if (random.nextBoolean()) {
                 stop(Stop.KILL);
-                assertEquals(Optional.empty(), RaftLogRecovery.run(current, snapshot, directory));
+                assertEquals(Optional.empty(), RaftLogRecovery.run(current, snapshot, directory, false));
                 open();
             }
 
             // Then
             var what = "round " + round + ": " + stop + ", " + file.getFileName() + " " + fault + ", "
                     + log.guard().doubt();
+            assertEquals(log.guard().last(), offline.end(), what);
+            assertEquals(log.guard().doubt().isPresent(), offline.doubt().isPresent(), what);
             check(what, damage.isPresent(), stop);
             if (fault == Fault.NONE) {
                 assertEquals(Optional.empty(), damage, what);
@@ -125,6 +133,45 @@ class LostEntriesTest {
             catchUp();
         }
         log.close();
+    }
+
+    @Test
+    void anOlderMarkDoesNotHideAnEmptiedFile() throws IOException {
+        // Given
+        current = Files.createDirectories(directory.resolve("raft/current"));
+        open();
+        log.persistMetadata(RaftStorageMetadata.valueOf(2, null));
+        log.appendEntry(SegmentFixture.entry(0, 10)).join();
+        var older = LogMark.read(current);
+        log.appendEntry(SegmentFixture.entry(1, 10).toBuilder().setTerm(2).build())
+                .join();
+        log.close();
+
+        // When
+        older.write(current);
+        Files.write(current.resolve("log_inprogress_1"), new byte[0]);
+
+        // Then
+        assertTrue(OfflineLog.read(directory.resolve("raft"), snapshot).doubt().isPresent());
+    }
+
+    @Test
+    void aReplayDoesNotBringAnEarlierConfigurationBack() throws IOException {
+        try (var storage = storage()) {
+            // Given
+            var entry = LogEntryProto.newBuilder().setTerm(1).setIndex(9);
+            entry.getConfigurationEntryBuilder().addPeers(SingleServer.PEER.getRaftPeerProto());
+            var newest = entry.build();
+            storage.writeRaftConfiguration(newest);
+
+            // When
+            storage.writeRaftConfiguration(entry.setIndex(0).build());
+
+            // Then
+            assertEquals(
+                    Optional.of(newest),
+                    RaftMeta.read(directory.resolve("raft/current")).configurationEntry());
+        }
     }
 
     private void check(String what, boolean reported, Stop stop) throws IOException {
@@ -247,14 +294,19 @@ class LostEntriesTest {
         return all.get(random.nextInt(all.size()));
     }
 
-    private void open() throws IOException {
-        versions.clear();
+    private RaftStorageImpl storage() throws IOException {
         var storage = StorageImplUtils.newRaftStorage(
                 directory.resolve("raft").toFile(),
                 SizeInBytes.valueOf("0"),
                 StartupOption.RECOVER,
                 CorruptionPolicy.EXCEPTION);
         storage.initialize();
+        return storage;
+    }
+
+    private void open() throws IOException {
+        versions.clear();
+        var storage = storage();
         var properties = new RaftProperties();
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("10KB"));
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
