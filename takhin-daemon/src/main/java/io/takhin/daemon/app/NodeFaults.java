@@ -115,7 +115,7 @@ final class NodeFaults implements FaultHandler {
                     repaired.count + 1,
                     "the replica of partition " + partition
                             + " on this node was damaged, and is repaired (" + what
-                            + "): check the disk, then run takhin health --acknowledge");
+                            + "): check the disk, then run takhin health --acknowledge against that node");
         }
     }
 
@@ -125,8 +125,8 @@ final class NodeFaults implements FaultHandler {
                 .addKeyValue("group", group)
                 .addKeyValue("damage", damage)
                 .log("a Raft group starts without its damaged files; check the disk");
-        raftDamage.add(
-                "at the start of " + group + ", " + damage + ": check the disk, then run takhin health --acknowledge");
+        raftDamage.add("at the start of " + group + ", " + damage
+                + ": check the disk, then run takhin health --acknowledge against that node");
     }
 
     @Override
@@ -220,7 +220,7 @@ final class NodeFaults implements FaultHandler {
                         "logs-lost",
                         text
                                 + "; it copies those that other nodes have. Check its volume, then run"
-                                + " takhin health --acknowledge")));
+                                + " takhin health --acknowledge against that node")));
         var replaced = repaired;
         if (replaced.count > 0) {
             reasons.add(new Health.Reason(
