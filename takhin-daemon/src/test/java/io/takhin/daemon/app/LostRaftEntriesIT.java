@@ -169,6 +169,35 @@ class LostRaftEntriesIT {
                 damaged::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRecordsOfGivenUpEntriesStayInTheTrash(boolean inSnapshot) throws Exception {
+        // Given
+        form(1);
+        if (inSnapshot) {
+            cluster.snapshot();
+        }
+        writes.produce(List.of("last copy"));
+        cluster.kill(1);
+        Files.write(openSegment(1, "data-0"), new byte[0]);
+
+        // When
+        DirectoryRecovery.force(cluster.data(1), false);
+        cluster.start(1);
+        cluster.awaitHealthy();
+        writes.write(2);
+
+        // Then
+        var kept = new StringBuilder();
+        try (var files = Files.walk(cluster.data(1).resolve("logs/.trash"))) {
+            for (var file : files.filter(file -> file.toString().contains("stray-") && Files.isRegularFile(file))
+                    .toList()) {
+                kept.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        assertTrue(kept.toString().contains("last copy"));
+    }
+
     @Test
     void theOnlyNodeContinuesWithoutItsEntriesOnlyWhenForced() throws Exception {
         // Given

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import org.apache.ratis.server.raftlog.segmented.SegmentScan;
 import org.slf4j.LoggerFactory;
@@ -53,9 +54,14 @@ public final class RaftLogRecovery {
                         .atWarn()
                         .addKeyValue("file", copy)
                         .log("Replaced a damaged or outdated file by its copy"));
-        var damage = log.damage(current);
+        var damage = snapshot.index() < meta.snapshotIndex()
+                ? Optional.of("the snapshot of entry " + meta.snapshotIndex() + " in " + snapshots + " is lost")
+                : log.damage(current);
         if (damage.isPresent() && meta.doubt() == null) {
             DurableFiles.deleteTree(current.resolveSibling(KEPT));
+        }
+        if (damage.isPresent()) {
+            DurableFiles.createDirectories(current.resolveSibling(KEPT));
         }
         var doubt = log.doubt(meta, current);
         if (doubt.isPresent()) {
@@ -65,11 +71,31 @@ public final class RaftLogRecovery {
         return damage;
     }
 
+    /**
+     * Whether a replica is the only voter of its Raft group, and is in doubt after damage or has found damage since a
+     * time.
+     */
+    public static boolean isDamagedAlone(Path current, Instant since) throws IOException {
+        var kept = current.resolveSibling(KEPT);
+        if (!Files.exists(kept)) {
+            return false;
+        }
+        var meta = RaftMeta.read(current);
+        return meta.configurationEntry()
+                        .filter(entry -> entry.getConfigurationEntry().getPeersCount() == 1)
+                        .isPresent()
+                && (meta.doubt() != null
+                        || Files.getLastModifiedTime(kept).toInstant().isAfter(since));
+    }
+
     /** Leaves only the usable entries; with {@code close}, in closed files. */
     static void reduce(LogAssessment log, Path current, boolean close) throws IOException {
         var kept = current.resolveSibling(KEPT);
         var usable = log.usable();
         boolean lost = log.reached().isAheadOf(log.end());
+        if (lost) {
+            DurableFiles.createDirectories(kept);
+        }
         for (var segment : log.segments().reversed()) {
             if (!usable.contains(segment)) {
                 if (lost || segment.isDamaged()) {

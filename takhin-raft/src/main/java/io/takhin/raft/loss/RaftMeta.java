@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param votedFor the candidate that has its vote in this term, empty for none
  * @param configuration the last applied configuration entry in Base64, empty for none
  * @param doubt null if the log has everything that the replica has acknowledged
+ * @param snapshotIndex the index of a snapshot that was on disk, -1 for none. Its loss matters even with a complete
+ *     log, which lacks the records that were taken over from another Raft group
  */
 public record RaftMeta(
         long term,
         String votedFor,
         String configuration,
-        @Nullable LogDoubt doubt) {
+        @Nullable LogDoubt doubt,
+        long snapshotIndex) {
 
     /** The state of a new replica. */
-    public static final RaftMeta EMPTY = new RaftMeta(0, "", "", null);
+    public static final RaftMeta EMPTY = new RaftMeta(0, "", "", null, -1);
 
     /** The file in the directory of a log. */
     public static StateFile<RaftMeta> file(Path current) {
@@ -42,17 +45,23 @@ public record RaftMeta(
 
     /** A copy with another term and vote. */
     public RaftMeta withVote(long newTerm, String candidate) {
-        return new RaftMeta(newTerm, candidate, configuration, doubt);
+        return new RaftMeta(newTerm, candidate, configuration, doubt, snapshotIndex);
     }
 
     /** A copy with another configuration. */
     public RaftMeta withConfiguration(LogEntryProto entry) {
-        return new RaftMeta(term, votedFor, Base64.getEncoder().encodeToString(entry.toByteArray()), doubt);
+        return new RaftMeta(
+                term, votedFor, Base64.getEncoder().encodeToString(entry.toByteArray()), doubt, snapshotIndex);
     }
 
     /** A copy with another doubt, or none. */
     public RaftMeta withDoubt(@Nullable LogDoubt newDoubt) {
-        return new RaftMeta(term, votedFor, configuration, newDoubt);
+        return new RaftMeta(term, votedFor, configuration, newDoubt, snapshotIndex);
+    }
+
+    /** A copy with another snapshot. */
+    public RaftMeta withSnapshot(long index) {
+        return new RaftMeta(term, votedFor, configuration, doubt, index);
     }
 
     /** Decodes the configuration. */

@@ -129,6 +129,13 @@ public final class RaftGroupReplicas {
         for (var group : data) {
             recover(group).ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
         }
+        boolean lastCopy = false;
+        for (var group : stateMachines()) {
+            lastCopy |= store.mayHaveLastCopy(group.id());
+        }
+        if (lastCopy) {
+            replicas.store().keepTruncated(true);
+        }
         replicas.expect(DeletedTopics.of(metadata.machine().newest(), later));
         var images = new LinkedHashMap<DataGroup, DataGroupImage>();
         snapshots.forEach((group, snapshot) -> images.put(group, snapshot.image()));
@@ -137,7 +144,8 @@ public final class RaftGroupReplicas {
                 snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
                 progress);
         images.forEach(DataGroup::load);
-        replicas.store().keepTruncated(false);
+        // The replay and a recovery remove records too. With other replicas, their space is needed for the copies.
+        replicas.store().keepTruncated(lastCopy);
     }
 
     private Optional<Snapshot> recover(RaftGroupReplica<?> group) throws IOException {

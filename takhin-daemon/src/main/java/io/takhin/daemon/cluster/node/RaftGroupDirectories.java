@@ -18,6 +18,8 @@ import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -91,6 +93,13 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
                 snapshot.map(Snapshot::at).orElse(LogPosition.START),
                 snapshots,
                 NodeFiles.isOnlyNode(options.directory()));
+    }
+
+    @Override
+    public boolean mayHaveLastCopy(UUID group) throws IOException {
+        return RaftLogRecovery.isDamagedAlone(
+                RaftFiles.log(directory(), group),
+                InstantSource.system().instant().minus(Duration.ofDays(1)));
     }
 
     @Override

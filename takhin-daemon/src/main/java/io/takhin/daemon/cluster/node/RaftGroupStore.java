@@ -45,6 +45,11 @@ public interface RaftGroupStore {
      */
     Optional<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException;
 
+    /** Whether the partition logs may have the last copy of entries that a Raft group has lost within the last day. */
+    default boolean mayHaveLastCopy(UUID group) throws IOException {
+        return false;
+    }
+
     /** The snapshots of a Raft group. */
     SnapshotStore snapshots(UUID group);
 }

@@ -50,7 +50,7 @@ public record SurvivingLogs(List<Log> logs) {
     }
 
     private Stream<Log> replicas() {
-        return logs.stream().filter(log -> log.index >= 0 || log.voters.contains(log.node));
+        return logs.stream().filter(log -> log.index >= 0 || (log.voters.contains(log.node) && !log.blocked));
     }
 
     /** Whether the data group can elect a leader. */

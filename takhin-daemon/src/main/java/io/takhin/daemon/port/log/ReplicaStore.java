@@ -160,6 +160,8 @@ public interface ReplicaStore extends LogStore {
         return () -> {};
     }
 
-    /** Sets whether records that are removed from the ends of logs are kept for an operator, for a day. */
+    /**
+     * Sets whether the logs and ends of logs that are removed within the next day are kept for an operator, for a day.
+     */
     void keepTruncated(boolean keep);
 }

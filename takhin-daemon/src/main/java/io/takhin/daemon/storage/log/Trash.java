@@ -29,6 +29,8 @@ public final class Trash {
     /** Begins the name of an entry that outlasts a restart. */
     private static final String KEPT = "stray-";
 
+    private static final String LAST_COPY = "the Raft entries that would write them again may be lost";
+
     private static final long KEPT_MS = Duration.ofDays(1).toMillis();
 
     private final Path directory;
@@ -38,12 +40,14 @@ public final class Trash {
     /** When to delete each entry, on the monotonic clock. */
     private final Map<Path, Long> dueNanos = new ConcurrentHashMap<>();
 
-    private volatile boolean keepsTruncated;
+    /** Until when removed records are kept, on the monotonic clock. */
+    private volatile long keepUntilNanos;
 
     /** The trash of the logs in a directory. */
     public Trash(Path logs, Time time) {
         this.directory = logs.resolve(".trash");
         this.time = time;
+        this.keepUntilNanos = time.nanoseconds();
     }
 
     /** Takes over what the last run has left. */
@@ -68,10 +72,15 @@ public final class Trash {
 
     /** Removes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
     public Path take(Path victim, long delayMs) throws IOException {
-        var target = free("", victim);
+        boolean keeps = keepsTruncated() && Files.isDirectory(victim);
+        var target = free(keeps ? KEPT : "", victim);
         try {
             Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE);
-            schedule(target, delayMs);
+            if (keeps) {
+                kept(victim, target, LAST_COPY);
+            } else {
+                schedule(target, delayMs);
+            }
         } catch (IOException e) {
             // A full disk may have no room for the new name.
             DurableFiles.deleteTree(victim);
@@ -99,19 +108,22 @@ public final class Trash {
         kept(file, target, reason);
     }
 
-    /** Sets whether {@link #truncating} keeps anything. */
+    /** Sets whether the ends and directories of logs that are removed within the next day are kept. */
     public void keepTruncated(boolean keep) {
-        keepsTruncated = keep;
+        keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
+    }
+
+    private boolean keepsTruncated() {
+        return time.nanoseconds() - keepUntilNanos < 0;
     }
 
     /** Called before a truncation of a log removes the batches of a file from a position on. */
     void truncating(Path file, long position) throws IOException {
-        if (!keepsTruncated || !Files.isRegularFile(file) || Files.size(file) <= position) {
+        if (!keepsTruncated() || !Files.isRegularFile(file) || Files.size(file) <= position) {
             return;
         }
-        var reason = "the Raft entries that would write them again may be lost";
         if (position == 0) {
-            keepCopy(file, reason);
+            keepCopy(file, LAST_COPY);
             return;
         }
         var target = free(KEPT, file);
@@ -120,7 +132,7 @@ public final class Trash {
             Files.copy(in, target);
         }
         DurableFiles.syncFile(target);
-        kept(file, target, reason);
+        kept(file, target, LAST_COPY);
     }
 
     private void kept(Path victim, Path target, String reason) {

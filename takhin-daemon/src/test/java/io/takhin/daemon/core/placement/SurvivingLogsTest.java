@@ -52,4 +52,9 @@ class SurvivingLogsTest {
         assertEquals(
                 2, of(incomplete, log(2, 9, 1, 2, 3, 4, 5)).best().orElseThrow().node());
     }
+
+    @Test
+    void aVoterThatHasLostAllItsEntriesIsNoSurvivor() {
+        assertEquals(Optional.empty(), new SurvivingLogs(List.of(new Log(1, 0, -1, List.of(1), true, true))).best());
+    }
 }

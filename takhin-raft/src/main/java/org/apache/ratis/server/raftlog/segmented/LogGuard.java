@@ -111,6 +111,7 @@ public final class LogGuard implements LogIntegrity {
     @Override
     public void update() throws IOException {
         marks.learned(committed(), ledTerm());
+        storage.change(meta -> meta.withSnapshot(snapshot().index()));
         var synced = marks.mark().synced().max(snapshot());
         storage.change(
                 meta -> meta.doubt() != null && VotingRule.allows(meta.doubt(), synced) ? meta.withDoubt(null) : meta);
