@@ -42,6 +42,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -78,6 +79,10 @@ public final class DiskLogStore implements ReplicaStore {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Map<PartitionId, LogSlot> logs = new ConcurrentHashMap<>();
+
+    /** The topics of logs that were configured before they are added. */
+    private final Map<PartitionId, TopicState> configured = new ConcurrentHashMap<>();
+
     private final ScheduledExecutorService background;
     private final SharedSyncs sync;
     private final StoreParts parts;
@@ -205,7 +210,8 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     private LogSlot add(TopicState topic, PartitionId id, OffsetRange offsets) {
-        return logs.computeIfAbsent(id, _ -> new LogSlot(parts, topic, id, offsets));
+        return logs.computeIfAbsent(
+                id, _ -> new LogSlot(parts, Objects.requireNonNullElse(configured.remove(id), topic), id, offsets));
     }
 
     /**
@@ -276,19 +282,33 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions) {
+        configure(topic, partitions);
         try {
             // An unusable config is reported before the first record.
             var _ = parts.rules().logConfig(topic.configs());
         } catch (RuntimeException e) {
             return partitions.stream().collect(Collectors.toMap(id -> id, _ -> e));
         }
-        partitions.forEach(id -> add(topic, id, OffsetRange.EMPTY).configure(topic));
+        partitions.forEach(id -> add(topic, id, OffsetRange.EMPTY));
         return Map.of();
     }
 
     @Override
     public void configure(TopicState topic) {
-        topic.partitions().forEach(id -> find(id).ifPresent(slot -> slot.configure(topic)));
+        configure(topic, topic.partitions().toList());
+    }
+
+    @Override
+    public void configure(TopicState topic, Collection<PartitionId> partitions) {
+        for (var id : partitions) {
+            var slot = logs.computeIfAbsent(id, _ -> {
+                configured.put(id, topic);
+                return null;
+            });
+            if (slot != null) {
+                slot.configure(topic);
+            }
+        }
     }
 
     Optional<LogSlot> find(PartitionId partition) {
@@ -355,6 +375,7 @@ public final class DiskLogStore implements ReplicaStore {
         var wereOpen = new ArrayList<LogFiles>();
         for (var id : partitions) {
             Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove).ifPresent(wereOpen::add);
+            configured.remove(id);
             parts.table().remove(id);
             parts.synced().remove(id);
         }
@@ -368,15 +389,9 @@ public final class DiskLogStore implements ReplicaStore {
         }
     }
 
-    private LogSlot slot(TopicState topic, PartitionId partition, OffsetRange offsets) {
-        var slot = add(topic, partition, offsets);
-        slot.configure(topic);
-        return slot;
-    }
-
     @Override
     public ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException {
-        var slot = slot(topic, partition, offsets);
+        var slot = add(topic, partition, offsets);
         slot.reopen(offsets, LogSlot.End.ANY);
         return new LazyLog(slot);
     }
@@ -392,12 +407,12 @@ public final class DiskLogStore implements ReplicaStore {
     @Override
     public OptionalInt repair(TopicState topic, PartitionId partition, OffsetRange offsets, Batches source)
             throws IOException {
-        return new LogRepairs(slot(topic, partition, offsets)).repair(offsets, source);
+        return new LogRepairs(add(topic, partition, offsets)).repair(offsets, source);
     }
 
     @Override
     public void empty(TopicState topic, PartitionId partition) throws IOException {
-        new LogRepairs(slot(topic, partition, OffsetRange.EMPTY)).empty();
+        new LogRepairs(add(topic, partition, OffsetRange.EMPTY)).empty();
     }
 
     @Override
@@ -409,7 +424,7 @@ public final class DiskLogStore implements ReplicaStore {
             boolean dryRun,
             Predicate<LogLoss> accepts)
             throws IOException {
-        var loss = new LogRepairs(slot(topic, partition, offsets)).salvage(offsets, others, dryRun, accepts);
+        var loss = new LogRepairs(add(topic, partition, offsets)).salvage(offsets, others, dryRun, accepts);
         if (!dryRun) {
             requireNone(flush(List.of(partition)));
         }

@@ -97,7 +97,11 @@ final class LogSlot implements OpenLogs.Owner {
     /** Applies new configs of the topic. */
     synchronized void configure(TopicState newTopic) {
         topic = newTopic;
-        reconfigure();
+        try {
+            reconfigure();
+        } catch (RuntimeException e) {
+            LOG.atWarn().addKeyValue("partition", id).setCause(e).log("A log can't use the configs of its topic");
+        }
     }
 
     /** Applies new defaults of the configs. */

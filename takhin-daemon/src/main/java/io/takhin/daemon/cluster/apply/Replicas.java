@@ -182,6 +182,16 @@ public final class Replicas {
                 offline.fail(id, e);
             }
         });
+        // Another group may have configs that were changed back before this one learnt of them.
+        for (var group : groups) {
+            for (var placed : group.topics()) {
+                store.configure(
+                        placed.topic(),
+                        group.partitionsOf(placed.topic())
+                                .filter(id -> owns(group.group(), id))
+                                .toList());
+            }
+        }
     }
 
     /** Notes that a data group has a topic, which it learnt of at an index of the metadata. */
@@ -210,13 +220,15 @@ public final class Replicas {
         store.removeStrays(holders.keySet());
     }
 
-    /** Opens a group's partitions of a topic; open logs are not changed. */
+    /** Opens a group's partitions of a topic. Each log has the configs of the group that owns it, online or not. */
     synchronized void place(int group, TopicState topic, List<PartitionId> partitions) {
         hold(topic.id(), group);
+        var own = partitions.stream().filter(id -> owns(group, id)).toList();
+        store.configure(topic, own);
         if (ending.contains(topic.id())) {
             return;
         }
-        var online = partitions.stream().filter(id -> !offline.contains(id)).toList();
+        var online = own.stream().filter(id -> !offline.contains(id)).toList();
         store.place(topic, online).forEach(offline::fail);
     }
 

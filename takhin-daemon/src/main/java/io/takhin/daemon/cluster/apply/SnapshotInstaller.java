@@ -40,10 +40,11 @@ final class SnapshotInstaller {
         if (beforeInstall == null) {
             beforeInstall = known;
         }
-        replace(target);
+
         replicas.take(
                 target.group(),
                 target.partitions().filter(id -> !target.partition(id).released()));
+        replace(target);
         var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
         // An earlier process may have left records of a partition that is new to this replica. Its log was not
         // recovered, so it is emptied.

@@ -43,6 +43,14 @@ public interface ReplicaStore extends LogStore {
      */
     Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions);
 
+    /**
+     * Applies a topic's configs to these logs in whatever state they are, also if they are added later. A reopening, a
+     * repair or a salvage never changes the configs, because its caller's topic may be outdated.
+     */
+    default void configure(TopicState topic, Collection<PartitionId> partitions) {
+        // Logs in memory have no configs.
+    }
+
     /** Closes these logs of a topic, which has others on this node, and deletes their records. */
     void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException;
 

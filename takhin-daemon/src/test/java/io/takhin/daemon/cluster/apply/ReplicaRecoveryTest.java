@@ -25,6 +25,7 @@ import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.CopiedBatches;
@@ -52,6 +53,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -183,6 +185,51 @@ class ReplicaRecoveryTest {
         node.apply(DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(FeatureLevel.NEWEST, null)));
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(topic, 7)));
         return node;
+    }
+
+    @Test
+    void aLogGetsTheConfigsThatChangeWhileItIsRepaired() throws IOException {
+        // Given
+        var both = damaged(COMPACTED);
+        var node = both.getFirst();
+        var source = new CatchUp.Responder(both.getLast().replicas);
+        node.peers = List.of(query -> {
+            node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(TOPIC, 8)));
+            return source.answer(ReplicaQuery.read(ByteBuffer.wrap(query), RecordJson.Unknown.REFUSE));
+        });
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertFalse(node.replicas.online(BROKEN).orElseThrow().isCompacted());
+    }
+
+    @Test
+    void aLogThatARepairAddsHasTheNewestConfigs() throws IOException {
+        // Given
+        var replicas = new Node("a").replicas;
+        replicas.offline().fail(BROKEN, new IOException("it was not opened"));
+        replicas.place(0, TOPIC, List.of(BROKEN));
+
+        // When
+        var log = replicas.reopen(COMPACTED, BROKEN, PartitionState.EMPTY);
+
+        // Then
+        assertFalse(log.isCompacted());
+    }
+
+    @Test
+    void aLaggingGroupDoesNotConfigureALogThatItHasHandedOver() throws IOException {
+        // Given
+        var replicas = node("a").replicas;
+        replicas.take(1, Stream.of(GOOD));
+
+        // When
+        replicas.place(0, COMPACTED, List.of(GOOD));
+
+        // Then
+        assertFalse(replicas.log(GOOD).isCompacted());
     }
 
     @Test
