@@ -17,6 +17,7 @@ import io.takhin.common.model.OffsetSpec;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -107,9 +108,12 @@ final class RemoteCluster implements ClusterSource {
         var request = new ConsumeRequest(List.of(topic), List.of(), OffsetSpec.START, OffsetSpec.END, false, false);
         var object = ByteBuffer.allocate(0);
         @Nullable Integer previous = null;
+        @Nullable Expirations expirations = null;
         boolean full = false;
-        try (var stream = open(request.at(List.of(range)))) {
+        try (var stream = open(request.at(List.of(range)).forBackup())) {
             for (var read = stream.next(left()); read.isPresent(); read = stream.next(left())) {
+                expirations = expirations == null ? stream.expirations() : expirations;
+                full = !expirations.equals(stream.expirations());
                 var batches = read.get().batches();
                 for (int at = batches.position(); at < batches.limit() && !full; ) {
                     int size = (int) BatchFormat.sizeAt(batches, at);
@@ -132,7 +136,8 @@ final class RemoteCluster implements ClusterSource {
             }
             return Upload.Result.unreadable(e.error().message());
         }
-        var result = upload.store(store, object.flip(), !full, previous);
+        var result = upload.store(
+                store, object.flip(), !full, previous, Objects.requireNonNullElse(expirations, Expirations.NONE));
         stored.accept(object.limit());
         return result;
     }

@@ -17,6 +17,7 @@ import io.takhin.common.backup.write.GapLog;
 import io.takhin.common.backup.write.Upload;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.Expirations;
 import io.takhin.common.security.Authorization;
 import io.takhin.common.store.ObjectStores;
 import java.io.IOException;
@@ -151,7 +152,7 @@ final class WrittenBackup implements ClusterSource {
                 restoring);
         var extents = ids.values().stream()
                 .map(id -> new Cut.Extent(
-                        id, 0, 0, logs.get(id).size(), logs.get(id).size(), 0, 0, false, 0))
+                        id, 0, 0, logs.get(id).size(), logs.get(id).size(), 0, 0, false))
                 .toList();
         return new Cut(CLUSTER, metadata, 3, 0, extents, problems);
     }
@@ -166,7 +167,8 @@ final class WrittenBackup implements ClusterSource {
                 store,
                 from == upload.to() ? ByteBuffer.allocate(0) : log.get(from).duplicate(),
                 false,
-                previous);
+                previous,
+                Expirations.NONE);
     }
 
     @Override

@@ -335,15 +335,11 @@ final class ContinuousBackup implements AutoCloseable {
             throw new IOException("the node does not lead the metadata");
         }
         // The request fails immediately if the store has already been failing for longer than the caller would wait.
-        var flushed = flushes.flush(
+        return flushes.flush(
                 request,
                 () -> Optional.ofNullable(session).flatMap(BackupSession::newest),
                 gaps,
                 problems.storingFailure(Duration.ofMillis(request.waitMs())));
-        if (flushed.problem() != null && !request.deletesTopic() && request.partition() < 0) {
-            Optional.ofNullable(session).ifPresent(current -> current.writer().retentionChanged());
-        }
-        return flushed;
     }
 
     /** Returns the {@link RestorePoint#stableEnd} of a partition in the newest restore point; 0 if it is unknown. */

@@ -6,6 +6,7 @@ import io.takhin.common.backup.write.Upload;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.port.Backend;
@@ -14,6 +15,7 @@ import io.takhin.daemon.port.log.OffsetAt;
 import io.takhin.daemon.port.log.OffsetQuery;
 import io.takhin.daemon.port.log.PartitionStatus;
 import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.RecordSlice;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
@@ -143,9 +145,7 @@ final class LocalLogs {
                             known.lastStableOffset(),
                             known.sizeBytes(),
                             topic.get().groups().get(id.partition()),
-                            configs.getOrDefault("cleanup.policy", "").contains("compact"),
-                            Long.parseLong(configs.getOrDefault("delete.retention.ms", "0")
-                                    .trim())));
+                            configs.getOrDefault("cleanup.policy", "").contains("compact")));
         }
     }
 
@@ -169,7 +169,7 @@ final class LocalLogs {
             } catch (IOException e) {
                 return Upload.Result.unreadable(String.valueOf(e.getMessage()));
             }
-            return upload.store(store, reading.batches.flip(), reading.exhausted, previous);
+            return upload.store(store, reading.batches.flip(), reading.exhausted, previous, reading.expirations);
         }
     }
 
@@ -180,6 +180,7 @@ final class LocalLogs {
         private final long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
         private final Arena memory = Arena.ofConfined();
         private ByteBuffer batches = ByteBuffer.allocate(0);
+        private Expirations expirations = Expirations.NONE;
         private long start;
         private boolean exhausted;
         private boolean large;
@@ -201,7 +202,12 @@ final class LocalLogs {
             long next = Math.max(upload.from(), start);
             while (next < upload.to() && !exhausted && batches.position() < Upload.OBJECT_BYTES) {
                 boolean first = batches.position() == 0;
-                var records = read(next, Upload.OBJECT_BYTES - batches.position(), first);
+                var result = read(next, Upload.OBJECT_BYTES - batches.position(), first);
+                if (!first && !expirations.equals(result.expirations())) {
+                    break;
+                }
+                expirations = result.expirations();
+                var records = result.records();
                 long before = next;
                 next = append(records, next);
                 exhausted |= first && records.sizeBytes() == 0;
@@ -248,18 +254,19 @@ final class LocalLogs {
                 return null;
             }
             var header = ByteBuffer.allocate(BatchFormat.RECORDS);
-            read(upload.from() - 1, 1, true).read(header, 0);
+            read(upload.from() - 1, 1, true).records().read(header, 0);
             return header.hasRemaining() ? null : upload.checksumIfPrevious(header, 0);
         }
 
-        private RecordSlice read(long offset, int bytesMax, boolean atLeastOneBatch) throws IOException {
-            var request = new ReadRequest(offset, bytesMax, atLeastOneBatch, Isolation.READ_UNCOMMITTED);
+        private ReadResult read(long offset, int bytesMax, boolean atLeastOneBatch) throws IOException {
+            var request = new ReadRequest(
+                    offset, bytesMax, atLeastOneBatch, Isolation.READ_UNCOMMITTED, upload.holdsExpirations());
             var result = BackupPeers.done(backend.read(upload.partition(), request), deadline);
             // The partition may have moved to a lagging replica, whose empty result would look like compaction.
             if (result.highWatermark() < upload.to()) {
                 throw new IOException("the replica has not reached offset " + upload.to());
             }
-            return result.records();
+            return result;
         }
 
         @Override

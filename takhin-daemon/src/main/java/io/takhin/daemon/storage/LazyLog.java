@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendOrigin;
@@ -9,7 +10,6 @@ import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -81,7 +81,12 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
                     .flatMap(Function.identity());
             return known.isPresent() && !slot.isRemoved()
                     ? known.get()
-                    : slot.use(log -> log.read(view -> view.read(request)));
+                    : slot.use(log -> {
+                        if (request.holdsExpirations()) {
+                            var _ = log.holdExpirations();
+                        }
+                        return log.read(view -> view.read(request));
+                    });
         } catch (IOException e) {
             // Damage has been reported, and clients try again.
             return slot.isRemoved()

@@ -6,6 +6,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -94,6 +95,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether reads go to an empty replica, although the status is that of the leader. */
     public volatile boolean readsLag;
+
+    /** What reads report as expired. */
+    public volatile Expirations expirations = Expirations.NONE;
 
     /** The replicated state of each partition; null as on a standalone node. */
     public volatile @Nullable PartitionState replicated;
@@ -199,11 +203,14 @@ public final class FakeBackend implements Backend {
     @Override
     public CompletableFuture<Outcome<ReadResult>> read(PartitionId partition, ReadRequest request) {
         if (readsLag) {
-            return done(new FakeLog().read(new ReadRequest(0, request.bytesMax(), true, request.isolation())));
+            return done(
+                    new FakeLog().read(new ReadRequest(0, request.bytesMax(), true, request.isolation()), expirations));
         }
         var failure = storageFailure;
         return done(
-                failure == null ? log(partition, log -> log.read(request)) : Outcome.reject(Reason.NOT_READY, failure));
+                failure == null
+                        ? log(partition, log -> log.read(request, expirations))
+                        : Outcome.reject(Reason.NOT_READY, failure));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin;
 
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.Appended;
@@ -40,7 +41,7 @@ final class FakeLog {
         return Outcome.done(new Appended(base, end, -1, start, false));
     }
 
-    synchronized Outcome<ReadResult> read(ReadRequest request) {
+    synchronized Outcome<ReadResult> read(ReadRequest request, Expirations expirations) {
         if (request.offset() < start || request.offset() > end) {
             return Outcome.reject(Reason.OFFSET_OUT_OF_RANGE, "offset " + request.offset());
         }
@@ -55,8 +56,8 @@ final class FakeLog {
             out.writeBytes(batch);
         }
         boolean nothing = request.offset() == end;
-        return Outcome.done(
-                new ReadResult(new Bytes(nothing ? new byte[0] : out.toByteArray()), start, end, end, List.of()));
+        return Outcome.done(new ReadResult(
+                new Bytes(nothing ? new byte[0] : out.toByteArray()), start, end, end, List.of(), expirations));
     }
 
     synchronized Outcome<Long> trim(long before, boolean dryRun) {

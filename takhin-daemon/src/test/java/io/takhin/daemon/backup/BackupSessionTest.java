@@ -811,13 +811,49 @@ class BackupSessionTest {
         }
 
         // When
-        session.writer().retentionChanged();
         point("b");
         var point = point("c");
 
         // Then
         var reader = reader();
         assertEquals(List.of("kept"), new RestoredState(reader, reader.read(point.key())).values("users", 0));
+    }
+
+    @Test
+    void copiesAPartitionAgainWhoseTombstoneExpiresBetweenTwoObjects() throws IOException {
+        // Given
+        cluster.create("users", 1, true);
+        point("a");
+        var log = cluster.log("users", 0);
+        log.append(SimulatedLog.batch(0, "alice", "secret"));
+        log.append(SimulatedLog.batch(0, "alice", null));
+        log.append(SimulatedLog.batch(0, "bob", "kept"));
+        cluster.batchesInObject = 1;
+        cluster.holds = 0;
+        cluster.meanwhile = () -> {
+            if (cluster.holds == 1) {
+                log.compact(cluster.elapsedMs, -1);
+            }
+        };
+
+        // When
+        var point = point("b");
+
+        // Then
+        var reader = reader();
+        assertEquals(List.of("kept"), new RestoredState(reader, reader.read(point.key())).values("users", 0));
+    }
+
+    @Test
+    void holdsExpirationsOnlyForTheFirstCopyOfAPartition() throws IOException {
+        // Given
+        point("a");
+
+        // When
+        point("b");
+
+        // Then
+        assertEquals(1, cluster.holds);
     }
 
     @Test

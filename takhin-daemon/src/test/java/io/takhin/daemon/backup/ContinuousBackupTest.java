@@ -1,7 +1,6 @@
 package io.takhin.daemon.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.admin.FakeBackend;
 import io.takhin.daemon.port.BlockingCall;
 import io.takhin.daemon.port.ChangeOptions;
@@ -106,7 +106,7 @@ class ContinuousBackupTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void copiesACompactedLogAgainAfterAChangeOfRetentionWithoutARestorePoint(boolean changed) throws IOException {
+    void copiesACompactedLogAgainOnlyIfATombstoneHasExpiredAfterTheStoredRecords(boolean expired) throws IOException {
         // Given a batch from which compaction has removed a record
         minutes(1, () -> {});
         var builder = MemoryRecords.builder(ByteBuffer.allocate(256), Compression.NONE, TimestampType.CREATE_TIME, 0);
@@ -116,15 +116,13 @@ class ContinuousBackupTest {
                 .join();
 
         // When
-        if (changed) {
-            assertNotNull(backup.flush(BackupRequest.Flush.ofAllTopics("before changing the default retention", 0))
-                    .problem());
-        }
+        long storedEnd = verified().getLast().partition(orders).end();
+        backend.expirations = Expirations.at(expired ? storedEnd + 1 : storedEnd - 1);
         minutes(1, () -> {});
 
         // Then
         assertEquals(
-                changed ? 1 : 2,
+                expired ? 1 : 2,
                 verified().getLast().partition(orders).objects().size());
     }
 

@@ -7,6 +7,7 @@ import io.takhin.common.backup.write.GapLog;
 import io.takhin.common.backup.write.Upload;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.Expirations;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -80,6 +81,7 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
     long clockSkewMs;
     int batchesInObject = Integer.MAX_VALUE;
     int uploads;
+    int holds;
     final ExpirySchedule expiry = new ExpirySchedule(RETENTION, () -> TimeUnit.MILLISECONDS.toNanos(elapsedMs));
 
     private final Random random;
@@ -144,10 +146,12 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
     }
 
     void compact() {
+        // At any time, a log may be replaced by that of a replica whose tombstones have expired.
+        long retentionMs = step % 4 == 3 ? -1 : DELETE_RETENTION_MS;
         image.topicsByName().stream()
                 .filter(topic -> !topic.configs().isEmpty())
                 .flatMap(TopicState::partitions)
-                .forEach(id -> logs.get(id).compact(elapsedMs, DELETE_RETENTION_MS));
+                .forEach(id -> logs.get(id).compact(elapsedMs, retentionMs));
     }
 
     /** Whether the transaction coordinator has to wait. */
@@ -251,8 +255,7 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
                                     Math.min(log.end, openSince.getOrDefault(id, log.end)),
                                     log.sizeBytes(),
                                     dataGroup(id),
-                                    !topic.configs().isEmpty(),
-                                    DELETE_RETENTION_MS));
+                                    !topic.configs().isEmpty()));
                 }
             }
         }
@@ -279,6 +282,7 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
     public Upload.Result upload(BackupStore store, Upload upload) throws IOException {
         meanwhile.run();
         uploads++;
+        holds += upload.holdsExpirations() ? 1 : 0;
         var log = logs.get(upload.partition());
         if (log == null || log.end < upload.to()) {
             return Upload.Result.unreadable("the log is gone");
@@ -295,10 +299,11 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
         if (bug == Bug.UNNOTICED_DIVERGENCE) {
             previous = tails.getOrDefault(upload.partition() + "@" + upload.from(), previous);
         }
-        var result = upload.store(store, batches.flip(), taken.size() == found.size(), previous);
+        var result = upload.store(store, batches.flip(), taken.size() == found.size(), previous, log.expirations);
         tails.put(upload.partition() + "@" + result.end(), result.tail());
         return bug == Bug.UNNOTICED_COMPACTION
-                ? new Upload.Result(result.object(), result.end(), result.tail(), previous, false, null)
+                ? new Upload.Result(
+                        result.object(), result.end(), result.tail(), previous, false, Expirations.NONE, null)
                 : result;
     }
 

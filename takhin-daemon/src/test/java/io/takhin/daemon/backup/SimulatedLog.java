@@ -1,6 +1,7 @@
 package io.takhin.daemon.backup;
 
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class SimulatedLog {
 
     long start;
     long end;
+    Expirations expirations = Expirations.NONE;
 
     private final TreeMap<Long, ByteBuffer> batches = new TreeMap<>();
 
@@ -82,10 +84,12 @@ final class SimulatedLog {
             var batch = batches.get(offset);
             if ((batch.getShort(BatchFormat.ATTRIBUTES) & BatchFormat.TRANSACTIONAL) == 0) {
                 var record = only(batch);
-                if (!keys.add(record.key())
-                        || (!record.hasValue()
-                                && nowMs - tombstoneMs.computeIfAbsent(offset, _ -> nowMs) > deleteRetentionMs)) {
+                if (!keys.add(record.key())) {
                     batches.remove(offset);
+                } else if (!record.hasValue()
+                        && nowMs - tombstoneMs.computeIfAbsent(offset, _ -> nowMs) > deleteRetentionMs) {
+                    batches.remove(offset);
+                    expirations = expirations.plus(Expirations.at(offset));
                 }
             }
         }

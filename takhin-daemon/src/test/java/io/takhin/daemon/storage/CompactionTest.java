@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -120,6 +122,58 @@ class CompactionTest {
 
         // Then
         assertEquals(Expirations.at(40), log.holdExpirations());
+    }
+
+    @Test
+    void aCopiedTombstoneStaysAfterThisReplicaHasRemovedItsValue() throws Exception {
+        // Given: a replica with the value copies the tombstone, whose retention has ended on the source
+        var source = store.log(topic);
+        var copy = store.create("copy", 1, COMPACTED);
+        var log = store.store().replica(copy.partition(0)).orElseThrow();
+        append(store.log(copy), keyed(store.time.milliseconds(), "key1", "old"));
+        append(
+                source,
+                MemoryRecords.withRecords(
+                                Compression.NONE,
+                                new SimpleRecord(
+                                        store.time.milliseconds(), "key1".getBytes(StandardCharsets.UTF_8), null))
+                        .buffer());
+        appendAndCompact();
+        var tombstone = TestStore.done(source.read(new ReadRequest(40, 1, true, Isolation.READ_UNCOMMITTED)))
+                .records();
+        var bytes = ByteBuffer.allocate(tombstone.sizeBytes());
+        tombstone.read(bytes, 0);
+        log.appendCommitted(bytes.flip());
+        topic = copy;
+        store.time.advanceMs(Duration.ofDays(2).toMillis());
+
+        // When
+        appendAndCompact();
+        store.time.advanceMs(Duration.ofHours(23).toMillis());
+        appendAndCompact();
+
+        // Then
+        assertEquals(Expirations.NONE, readExpirations(false));
+
+        // When: its retention ends during a backup
+        store.time.advanceMs(Duration.ofHours(1).toMillis());
+        readExpirations(true);
+        appendAndCompact();
+
+        // Then
+        assertEquals(Expirations.NONE, readExpirations(false));
+
+        // When
+        store.time.advanceMs(Duration.ofMinutes(1).toMillis());
+        appendAndCompact();
+
+        // Then
+        assertEquals(Expirations.at(40), readExpirations(false));
+    }
+
+    private Expirations readExpirations(boolean holds) throws Exception {
+        return TestStore.done(store.log(topic).read(new ReadRequest(0, 1, true, Isolation.READ_UNCOMMITTED, holds)))
+                .expirations();
     }
 
     private void appendAndCompact() throws Exception {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -18,7 +19,6 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.CopiedBatches;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;

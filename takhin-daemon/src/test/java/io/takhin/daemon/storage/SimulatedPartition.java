@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.CopiedBatches;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OffsetQuery;

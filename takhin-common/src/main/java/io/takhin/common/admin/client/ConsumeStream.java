@@ -2,6 +2,7 @@ package io.takhin.common.admin.client;
 
 import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.Frame;
+import io.takhin.common.record.Expirations;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -25,6 +26,13 @@ public interface ConsumeStream extends AutoCloseable {
      */
     default ConsumeMessage.Range remaining(int range) {
         return opened().ranges().get(range);
+    }
+
+    /**
+     * In a stream for a backup, what the log of the last frame lacked. Each read begins with a frame without batches.
+     */
+    default Expirations expirations() {
+        return Expirations.NONE;
     }
 
     @Override

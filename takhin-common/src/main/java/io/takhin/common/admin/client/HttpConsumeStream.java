@@ -7,6 +7,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.record.Expirations;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ final class HttpConsumeStream implements ConsumeStream {
     private final FrameInput in;
     private final ConsumeMessage.Opened opened;
     private final List<ConsumeMessage.Range> remaining;
+    private Expirations expirations = Expirations.NONE;
     private boolean ended;
 
     private HttpConsumeStream(Connector connector, Connection connection, ConsumeRequest request, Deadline deadline)
@@ -56,7 +58,10 @@ final class HttpConsumeStream implements ConsumeStream {
                 }
                 case ConsumeMessage.Ended end ->
                     throw new IOException("the server closed the stream before it was open");
-                case ConsumeMessage.Remaining _, ConsumeMessage.Found _, ConsumeMessage.Skipped _ ->
+                case ConsumeMessage.Remaining _,
+                        ConsumeMessage.Expired _,
+                        ConsumeMessage.Found _,
+                        ConsumeMessage.Skipped _ ->
                     throw new IOException("received results before the stream was open");
             }
         }
@@ -88,6 +93,10 @@ final class HttpConsumeStream implements ConsumeStream {
                         remaining.set(range, new ConsumeMessage.Range(before.topic(), before.partition(), start, end));
                         return Optional.of(new Frame.Batches(0, range, ByteBuffer.allocate(0)));
                     }
+                    case ConsumeMessage.Expired(var range, var endOffset, var hash) -> {
+                        expirations = new Expirations(endOffset, hash);
+                        return Optional.of(new Frame.Batches(0, range, ByteBuffer.allocate(0)));
+                    }
                     case ConsumeMessage.Found _, ConsumeMessage.Skipped _ ->
                         throw new IOException("received text instead of batches");
                 }
@@ -103,6 +112,11 @@ final class HttpConsumeStream implements ConsumeStream {
     @Override
     public ConsumeMessage.Range remaining(int range) {
         return remaining.get(range);
+    }
+
+    @Override
+    public Expirations expirations() {
+        return expirations;
     }
 
     @Override

@@ -34,6 +34,15 @@ public sealed interface ConsumeMessage {
             @Doc("The index in the list of ranges.") int range,
             @Doc("The batch.") RecordRead.Unreadable batch) implements ConsumeMessage {}
 
+    @Doc("Precedes each read for a backup: the tombstones and transaction markers that its log no longer has.")
+    record Expired(
+            @Doc("The index in the list of ranges.") int range,
+            @Doc("None is missing from this offset on.") long endOffset,
+
+            @Doc("Equal for two reads only if the same ones are missing.")
+            long hash)
+            implements ConsumeMessage {}
+
     @Doc("The end of every partition has been reached.")
     record Ended() implements ConsumeMessage {}
 

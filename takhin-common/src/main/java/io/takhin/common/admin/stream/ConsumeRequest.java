@@ -30,7 +30,12 @@ public record ConsumeRequest(
         List<ConsumeMessage.Range> ranges,
 
         @Doc("Lets the node select the records; absent to get the batches as they are stored.") @Nullable
-        Search search) {
+        Search search,
+
+        @Doc("Whether the stream is part of a backup: it reports expired tombstones and markers, and no more expire"
+                + " for a minute after each read.")
+        @Nullable
+        Boolean backup) {
 
     @Doc("The records that the node selects. It sends them in uncompressed batches of their own.")
     public record Search(
@@ -59,16 +64,21 @@ public record ConsumeRequest(
             @Nullable OffsetSpec to,
             boolean readCommitted,
             boolean waitTopic) {
-        this(topics, partitions, from, to, readCommitted, waitTopic, null, null);
+        this(topics, partitions, from, to, readCommitted, waitTopic, null, null, null);
     }
 
     /** The request that continues a stream with these ranges. */
     public ConsumeRequest at(List<ConsumeMessage.Range> next) {
-        return new ConsumeRequest(topics, partitions, from, to, readCommitted, waitTopic, next, search);
+        return new ConsumeRequest(topics, partitions, from, to, readCommitted, waitTopic, next, search, backup);
     }
 
     /** The same request for the records that a search selects. */
     public ConsumeRequest with(Search wanted) {
-        return new ConsumeRequest(topics, partitions, from, to, readCommitted, waitTopic, ranges, wanted);
+        return new ConsumeRequest(topics, partitions, from, to, readCommitted, waitTopic, ranges, wanted, backup);
+    }
+
+    /** The same request as part of a backup. */
+    public ConsumeRequest forBackup() {
+        return new ConsumeRequest(topics, partitions, from, to, readCommitted, waitTopic, ranges, search, true);
     }
 }

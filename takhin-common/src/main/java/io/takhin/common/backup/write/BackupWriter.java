@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -114,19 +113,8 @@ public final class BackupWriter {
         void check() throws IOException;
     }
 
-    /**
-     * The collaborators that all {@link PartitionCopy} instances of a writer share.
-     *
-     * @param retentionChangedNanos until when {@code delete.retention.ms} may have had a value that no cut shows
-     */
-    record Context(
-            BackupStore store,
-            String writer,
-            ClusterSource source,
-            Folding folding,
-            GapLog gaps,
-            LongSupplier nanos,
-            AtomicLong retentionChangedNanos) {}
+    /** The collaborators that all {@link PartitionCopy} instances of a writer share. */
+    record Context(BackupStore store, String writer, ClusterSource source, Folding folding, GapLog gaps) {}
 
     /** A cut with the times at which it began and was complete, in ms since the epoch. */
     private record Timed(Cut cut, long startedMs, long timeMs) {}
@@ -147,14 +135,7 @@ public final class BackupWriter {
             Options options) {
         this.options = options;
         this.gaps = options.gaps;
-        this.context = new Context(
-                store,
-                id,
-                source,
-                new Folding(store, id),
-                options.gaps,
-                options.nanos,
-                new AtomicLong(options.nanos.getAsLong() - 1));
+        this.context = new Context(store, id, source, new Folding(store, id), options.gaps);
         this.chain = new ManifestChain(store, id, options.chainAgeMax);
         this.newest = newest.orElse(null);
         this.manifestNanos = options.nanos.getAsLong();
@@ -194,15 +175,6 @@ public final class BackupWriter {
     /** Whether the store was found to have lost a manifest of this writer since the last call. */
     public boolean takeLoss() {
         return chain.takeLoss();
-    }
-
-    /**
-     * Called when the retention of topics changes without a restore point. A partition that compaction has changed
-     * beyond its copy is then copied again, since a tombstone may be gone. Thread-safe: it also applies to a restore
-     * point that is being stored.
-     */
-    public void retentionChanged() {
-        context.retentionChangedNanos.set(options.nanos.getAsLong());
     }
 
     /**
@@ -282,7 +254,7 @@ public final class BackupWriter {
             if (copy.stored().end() > extent.end()) {
                 gaps.rolledBack(extent.topic());
             }
-            copy.aim(extent, startedNanos);
+            copy.aim(extent);
         }
         cut = timed;
         return timed;

@@ -43,10 +43,7 @@ public record Cut(
 
             @Doc("The size of its log, in bytes.") long sizeBytes,
             @Doc("The number of its data group.") int dataGroup,
-            @Doc("Whether its topic is compacted.") boolean compacted,
-
-            @Doc("How long compaction keeps tombstones and transaction markers, in ms.")
-            long deleteRetentionMs) {
+            @Doc("Whether its topic is compacted.") boolean compacted) {
 
         /** The id of the partition. */
         public PartitionId id() {

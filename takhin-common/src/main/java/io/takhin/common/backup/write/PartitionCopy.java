@@ -3,10 +3,10 @@ package io.takhin.common.backup.write;
 import io.takhin.common.backup.DamagedObjectException;
 import io.takhin.common.backup.StoredPartition;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.Expirations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * partition is copied again from its start.
  *
  * <p>Gaps and a missing checksum are accepted if this writer has already verified or begun the copy in the partition's
- * current data group, and the copy was either begun for this cut or was up to date less than half of
- * {@code delete.retention.ms} ago. Compaction then can't have removed a tombstone that the copy needs. If the next cut
- * shows another data group, the log may have been replaced during those reads, and the copy is discarded.
+ * current data group, and {@link Expirations#followedBy} shows that the log lacks no tombstone or marker that the copy
+ * needs. If the next cut shows another data group, the log may have been replaced during those reads, and the copy is
+ * discarded.
  *
  * <p>If a read has gaps, compaction may have removed records in favor of newer ones that lie beyond the cut. The copy
  * would have neither value of such a key. It is then not valid for this cut, but becomes valid once it has been
@@ -35,18 +35,25 @@ final class PartitionCopy {
 
     private static final int UNVERIFIED = -1;
 
+    /** How often expirations may discard the copy for one cut, so that a backup fails instead of running forever. */
+    private static final int RESTARTS_MAX = 3;
+
     private final PartitionId id;
     private StoredPartition stored;
 
     /** The data group in which this writer has begun the copy or verified that the log continues it, if any. */
     private int verifiedGroup = UNVERIFIED;
 
-    /** Every tombstone that the copy lacks was appended after this time; null if that is unknown. */
-    private @Nullable Long currentNanos;
+    private Expirations expirations = Expirations.unknown(0);
+
+    /**
+     * Whether the copy has not been valid for a cut since it was begun. Only then does it hold the log's expirations:
+     * otherwise nothing would ever expire under a continuous backup.
+     */
+    private boolean initial;
 
     private Cut.Extent target;
-    private long cutNanos;
-    private boolean begunForThisCut;
+    private int restarts;
     private boolean read;
     private boolean holes;
 
@@ -59,7 +66,7 @@ final class PartitionCopy {
         this.id = id;
         this.stored = stored;
         this.target = new Cut.Extent(
-                id.topicId(), id.partition(), stored.start(), stored.end(), stored.end(), 0, UNVERIFIED, false, 0);
+                id.topicId(), id.partition(), stored.start(), stored.end(), stored.end(), 0, UNVERIFIED, false);
     }
 
     PartitionId id() {
@@ -73,24 +80,21 @@ final class PartitionCopy {
     /**
      * Sets the offsets to reach for a new cut, and drops objects before the log's start offset. Discards the copy if
      * the log's start or end offset is lower than the copy's, because the log must then have been replaced.
-     *
-     * @param nanos when the cut began, on the monotonic clock
      */
-    void aim(Cut.Extent extent, long nanos) {
+    void aim(Cut.Extent extent) {
+        initial &= holes || stored.end() < target.end();
         boolean mayBeMixed = unproven && extent.dataGroup() != target.dataGroup();
         unproven = false;
         target = extent;
-        cutNanos = nanos;
+        restarts = 0;
         read = false;
         holes = false;
         problem = null;
-        begunForThisCut = false;
         boolean lostRecords = stored.end() > extent.end() || stored.start() > extent.start();
         stored = stored.from(extent.start());
         if (lostRecords || mayBeMixed || stored.start() == stored.end()) {
             restart();
         }
-        reached();
     }
 
     /** Whether compaction has made the log so much smaller than the copy that uploading it again is worthwhile. */
@@ -109,8 +113,8 @@ final class PartitionCopy {
     void restart() {
         stored = StoredPartition.emptyAt(target.start());
         verifiedGroup = target.dataGroup();
-        currentNanos = cutNanos;
-        begunForThisCut = true;
+        expirations = Expirations.NONE;
+        initial = true;
     }
 
     /** Whether another {@link #step} is needed and possible. */
@@ -155,7 +159,9 @@ final class PartitionCopy {
      */
     void step(BackupWriter.Context context, long sequence, boolean awaited) throws IOException {
         var result = context.source()
-                .upload(context.store(), new Upload(id, stored.end(), target.end(), context.writer(), sequence));
+                .upload(
+                        context.store(),
+                        new Upload(id, stored.end(), target.end(), context.writer(), sequence, initial));
         if (result.problem() != null) {
             problem = result.problem();
             return;
@@ -170,10 +176,21 @@ final class PartitionCopy {
         if (diverged) {
             context.gaps().rolledBack(id.topicId());
         }
-        if (diverged || (!continues && !isFollowed(context))) {
+        if (diverged || (!continues && verifiedGroup != target.dataGroup())) {
             restart();
             return;
         }
+        var joined = expirations.followedBy(
+                result.expirations(), stored.end(), !stored.objects().isEmpty());
+        if (joined.isEmpty() && result.holes()) {
+            restart();
+            if (++restarts >= RESTARTS_MAX) {
+                problem = "its tombstones or transaction markers keep expiring while it is copied";
+            }
+            return;
+        }
+        // A read without gaps lacks nothing, whatever has expired after it.
+        expirations = joined.orElse(Expirations.unknown(0));
         unproven |= !continues && stored.end() > stored.start();
         verifiedGroup = target.dataGroup();
         holes |= result.holes();
@@ -190,21 +207,6 @@ final class PartitionCopy {
                     context.folding().fold(id, objects, sequence, awaited));
         } catch (DamagedObjectException e) {
             restart();
-        }
-        reached();
-    }
-
-    private boolean isFollowed(BackupWriter.Context context) {
-        long safeNanos = TimeUnit.MILLISECONDS.toNanos(target.deleteRetentionMs()) / 2;
-        boolean recent = currentNanos != null
-                && context.nanos().getAsLong() - currentNanos < safeNanos
-                && currentNanos - context.retentionChangedNanos().get() > 0;
-        return verifiedGroup == target.dataGroup() && (begunForThisCut || recent);
-    }
-
-    private void reached() {
-        if (!hasWork()) {
-            currentNanos = cutNanos;
         }
     }
 }

@@ -4,6 +4,7 @@ import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.ObjectRef;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param to the offset after the last one that is wanted. If it equals {@code from}, only the batch before is looked up
  * @param writer the id of the writer
  * @param sequence the sequence number of the writer's next manifest
+ * @param holdsExpirations whether no tombstone or marker should expire in the log until the next request
  */
-public record Upload(PartitionId partition, long from, long to, String writer, long sequence) {
+public record Upload(
+        PartitionId partition, long from, long to, String writer, long sequence, boolean holdsExpirations) {
+
+    /** A request that does not affect compaction. */
+    public Upload(PartitionId partition, long from, long to, String writer, long sequence) {
+        this(partition, from, to, writer, sequence, false);
+    }
 
     /** Maximum size of the record batches in an object, unless a single batch is larger. */
     public static final int OBJECT_BYTES = 8 << 20;
@@ -30,6 +38,7 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
      * @param previous the checksum of the log's batch with the offset before {@code from}; null if it was removed or
      *     rewritten
      * @param holes whether records were missing in the log, because they were compacted or deleted
+     * @param expirations what the log lacked when it was read
      * @param problem why the log can't be read now; null if it was
      */
     public record Result(
@@ -38,11 +47,12 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
             @Nullable Integer tail,
             @Nullable Integer previous,
             boolean holes,
+            Expirations expirations,
             @Nullable String problem) {
 
         /** The log can't be read now. */
         public static Result unreadable(String problem) {
-            return new Result(null, 0, null, null, false, problem);
+            return new Result(null, 0, null, null, false, Expirations.NONE, problem);
         }
     }
 
@@ -71,8 +81,14 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
      *     most {@link #OBJECT_BYTES}, or a single one
      * @param exhausted whether the log has no further batches before {@code to}
      * @param previous see {@link Result#previous}
+     * @param expirations those of every read; an object must end where they change
      */
-    public Result store(BackupStore store, ByteBuffer batches, boolean exhausted, @Nullable Integer previous)
+    public Result store(
+            BackupStore store,
+            ByteBuffer batches,
+            boolean exhausted,
+            @Nullable Integer previous,
+            Expirations expirations)
             throws IOException {
         long end = from;
         boolean holes = false;
@@ -92,7 +108,7 @@ public record Upload(PartitionId partition, long from, long to, String writer, l
         var object =
                 batches.hasRemaining() ? store.putRecords(partition, writer, sequence, from, end, 0, batches) : null;
         return exhausted && end < to
-                ? new Result(object, to, null, previous, true, null)
-                : new Result(object, end, tail, previous, holes, null);
+                ? new Result(object, to, null, previous, true, expirations, null)
+                : new Result(object, end, tail, previous, holes, expirations, null);
     }
 }

@@ -91,7 +91,7 @@ final class ConsumeHandler implements Streams.StreamHandler {
                         ports.backend().get(),
                         ports.records(),
                         access,
-                        request.readCommitted(),
+                        request,
                         out,
                         memory.consume(),
                         newest > 0 && matcher.orElseThrow().matchesAll() ? TAIL_READ_BYTES : Frame.USUAL_BATCHES_BYTES,

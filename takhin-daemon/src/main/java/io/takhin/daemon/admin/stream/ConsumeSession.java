@@ -1,6 +1,7 @@
 package io.takhin.daemon.admin.stream;
 
 import io.takhin.common.admin.stream.ConsumeMessage;
+import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.BytePool;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,6 +39,7 @@ final class ConsumeSession {
     private final BlockingQueue<Cursor> ready = new LinkedBlockingQueue<>();
     private final PartitionReader reader;
     private final Optional<Matches> matches;
+    private final boolean backup;
 
     /**
      * Creates a session.
@@ -49,7 +52,7 @@ final class ConsumeSession {
             Partitions partitions,
             RecordBatches records,
             StreamAccess access,
-            boolean readCommitted,
+            ConsumeRequest request,
             ConsumeOutput out,
             BytePool pool,
             int readBytes,
@@ -60,7 +63,12 @@ final class ConsumeSession {
         this.access = access;
         this.out = out;
         this.delayMs = delayMs;
-        this.reader = new PartitionReader(partitions, records, Ranges.isolation(readCommitted), readBytes, pool);
+        this.reader =
+                new PartitionReader(partitions, records, Ranges.isolation(request.readCommitted()), readBytes, pool);
+        this.backup = Objects.requireNonNullElse(request.backup(), false);
+        if (backup) {
+            reader.holdExpirations();
+        }
     }
 
     /** Serves the stream until the end offsets of all partitions are reached. */
@@ -108,7 +116,7 @@ final class ConsumeSession {
             for (read = readCounted(cursor); read.isEmpty(); read = readCounted(cursor)) {
                 if (cursor.done()) {
                     // Retention has deleted the records.
-                    return new PartitionReader.Batches(ByteBuffer.allocate(0), cursor.position());
+                    return new PartitionReader.Batches(ByteBuffer.allocate(0), cursor.position(), null);
                 }
                 if (System.nanoTime() - endNs > 0) {
                     throw TakhinException.of(
@@ -170,6 +178,10 @@ final class ConsumeSession {
         var read = reader.read(cursor);
         if (read.isEmpty()) {
             return false;
+        }
+        var expirations = read.get().expirations();
+        if (backup && expirations != null) {
+            out.send(new ConsumeMessage.Expired(cursor.index, expirations.endOffset(), expirations.hash()));
         }
         var batches = read.get().visible();
         if (batches.hasRemaining()) {

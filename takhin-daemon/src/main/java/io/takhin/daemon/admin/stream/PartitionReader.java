@@ -5,6 +5,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.BytePool;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
 import io.takhin.daemon.core.Outcome;
@@ -38,6 +39,7 @@ final class PartitionReader implements AutoCloseable {
     private final int readBytes;
     private final ReadBuffer buffer;
     private @Nullable Ahead ahead;
+    private boolean holdsExpirations;
 
     private record Ahead(Cursor cursor, long offset, long startedNs, CompletableFuture<Outcome<ReadResult>> result) {}
 
@@ -60,8 +62,14 @@ final class PartitionReader implements AutoCloseable {
      *
      * @param visible the batches, possibly none; valid until the next read
      * @param next the offset after them
+     * @param expirations those of the log; null if it was not read
      */
-    record Batches(ByteBuffer visible, long next) {}
+    record Batches(ByteBuffer visible, long next, @Nullable Expirations expirations) {}
+
+    /** Makes all further reads part of a copy, see {@link ReadRequest#holdsExpirations}. */
+    void holdExpirations() {
+        holdsExpirations = true;
+    }
 
     /**
      * Reads a partition once at the cursor's position; empty if there is nothing to read now. Advances the cursor only
@@ -86,7 +94,7 @@ final class PartitionReader implements AutoCloseable {
         if (outcome instanceof Outcome.Rejected<ReadResult>(Rejection(var reason, var message, var _))
                 && reason == Rejection.Reason.OFFSET_OUT_OF_RANGE) {
             // Deleted after the status was read. The next read gets a new status.
-            return Optional.of(new Batches(NOTHING, cursor.position()));
+            return Optional.of(new Batches(NOTHING, cursor.position(), null));
         }
         return visible(cursor, Call.value(outcome, Applied.NO));
     }
@@ -117,7 +125,7 @@ final class PartitionReader implements AutoCloseable {
     }
 
     private CompletableFuture<Outcome<ReadResult>> start(Cursor cursor, long offset) {
-        return records.read(cursor.partition, new ReadRequest(offset, readBytes, true, isolation));
+        return records.read(cursor.partition, new ReadRequest(offset, readBytes, true, isolation, holdsExpirations));
     }
 
     /** Called before a wait for further records. Earlier results must no longer be used. */
@@ -157,7 +165,7 @@ final class PartitionReader implements AutoCloseable {
             throw TakhinException.of(
                     ErrorCode.INTERNAL, cursor.name + ": no complete batch at offset " + cursor.position());
         }
-        return Optional.of(new Batches(batches, next));
+        return Optional.of(new Batches(batches, next, result.expirations()));
     }
 
     @Override

@@ -8,14 +8,16 @@ import io.takhin.daemon.port.log.ReadRequest;
 public sealed interface PartitionQuery {
 
     /** Reads complete batches, see {@link ReadRequest}. */
-    record Read(long offset, int bytesMax, boolean atLeastOneBatch, boolean committedOnly) implements PartitionQuery {
+    record Read(long offset, int bytesMax, boolean atLeastOneBatch, boolean committedOnly, boolean holdsExpirations)
+            implements PartitionQuery {
         /** Converts a read request to the form that is sent between nodes. */
         public static Read of(ReadRequest request) {
             return new Read(
                     request.offset(),
                     request.bytesMax(),
                     request.atLeastOneBatch(),
-                    request.isolation() == Isolation.READ_COMMITTED);
+                    request.isolation() == Isolation.READ_COMMITTED,
+                    request.holdsExpirations());
         }
     }
 

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.partition;
 
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.propose.ProposalReply;
@@ -58,14 +59,15 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
 
     private CompletableFuture<Outcome<byte[]>> outcome(PartitionId id, PartitionQuery query) {
         return switch (query) {
-            case PartitionQuery.Read(var offset, var bytesMax, var atLeastOne, var committedOnly) ->
+            case PartitionQuery.Read(var offset, var bytesMax, var atLeastOne, var committedOnly, var holds) ->
                 requests.read(
                                 id,
                                 new ReadRequest(
                                         offset,
                                         Math.min(bytesMax, READ_BYTES_MAX),
                                         atLeastOne,
-                                        committedOnly ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED))
+                                        committedOnly ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED,
+                                        holds))
                         .thenApply(outcome -> outcome.map(PartitionQueryHandler::bytes));
             case PartitionQuery.ReadPart(var offset, var position) ->
                 requests.read(id, new ReadRequest(offset, 1, true, Isolation.READ_UNCOMMITTED))
@@ -102,19 +104,21 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
     }
 
     /**
-     * i64 start offset, high watermark, last stable offset | i32 aborted transactions | i64 producer id and first
-     * offset of each | batches.
+     * i64 start offset, high watermark, last stable offset, end offset and hash of the expirations | i32 aborted
+     * transactions | i64 producer id and first offset of each | batches.
      */
     private static byte[] bytes(ReadResult result) {
         try {
             var records = LargeBatch.start(result.records());
-            var bytes = ByteBuffer.allocate(3 * Long.BYTES
+            var bytes = ByteBuffer.allocate(5 * Long.BYTES
                             + Integer.BYTES
                             + result.aborted().size() * 2 * Long.BYTES
                             + records.remaining())
                     .putLong(result.startOffset())
                     .putLong(result.highWatermark())
                     .putLong(result.lastStableOffset())
+                    .putLong(result.expirations().endOffset())
+                    .putLong(result.expirations().hash())
                     .putInt(result.aborted().size());
             result.aborted()
                     .forEach(aborted -> bytes.putLong(aborted.producerId()).putLong(aborted.firstOffset()));
@@ -130,13 +134,14 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
         long startOffset = bytes.getLong();
         long highWatermark = bytes.getLong();
         long lastStableOffset = bytes.getLong();
+        var expirations = new Expirations(bytes.getLong(), bytes.getLong());
         int count = bytes.getInt();
         var aborted = new ArrayList<ReadResult.AbortedTxn>();
         for (int i = 0; i < count; i++) {
             aborted.add(new ReadResult.AbortedTxn(bytes.getLong(), bytes.getLong()));
         }
         return new ReadResult(
-                new HeapRecordSlice(bytes.slice()), startOffset, highWatermark, lastStableOffset, aborted);
+                new HeapRecordSlice(bytes.slice()), startOffset, highWatermark, lastStableOffset, aborted, expirations);
     }
 
     /** Reads the answer to {@link PartitionQuery.OffsetAt}. */

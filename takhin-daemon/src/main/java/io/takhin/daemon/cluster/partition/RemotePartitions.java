@@ -105,7 +105,8 @@ public record RemotePartitions(
                                                 result.startOffset(),
                                                 result.highWatermark(),
                                                 result.lastStableOffset(),
-                                                result.aborted())));
+                                                result.aborted(),
+                                                result.expirations())));
                             }
                         }
                         return CompletableFuture.completedFuture(outcome);

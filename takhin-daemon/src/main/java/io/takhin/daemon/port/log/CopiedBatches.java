@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.record.Expirations;
 import java.nio.ByteBuffer;
 
 /**

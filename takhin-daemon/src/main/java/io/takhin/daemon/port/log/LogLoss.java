@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.replica.OffsetRange;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.record.Expirations;
 import java.io.IOException;
 
 /** A log can't continue with another replica's batches, see {@link Expirations}. It has to copy all of them. */

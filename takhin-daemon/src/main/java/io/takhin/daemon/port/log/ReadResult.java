@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.record.Expirations;
 import java.util.List;
 
 /**
@@ -9,9 +10,25 @@ import java.util.List;
  * @param highWatermark the offset after the last committed record
  * @param lastStableOffset the first offset of an open transaction, otherwise the high watermark
  * @param aborted the aborted transactions among the records, for read-committed readers
+ * @param expirations what the log lacked when it had these batches
  */
 public record ReadResult(
-        RecordSlice records, long startOffset, long highWatermark, long lastStableOffset, List<AbortedTxn> aborted) {
+        RecordSlice records,
+        long startOffset,
+        long highWatermark,
+        long lastStableOffset,
+        List<AbortedTxn> aborted,
+        Expirations expirations) {
+
+    /** A result without batches, or of a log in which nothing has expired. */
+    public ReadResult(
+            RecordSlice records,
+            long startOffset,
+            long highWatermark,
+            long lastStableOffset,
+            List<AbortedTxn> aborted) {
+        this(records, startOffset, highWatermark, lastStableOffset, aborted, Expirations.NONE);
+    }
 
     /** Copies the list. */
     public ReadResult {

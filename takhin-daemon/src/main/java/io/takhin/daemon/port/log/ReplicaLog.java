@@ -2,6 +2,7 @@ package io.takhin.daemon.port.log;
 
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.BatchHeader;

@@ -2,6 +2,7 @@ package io.takhin.daemon.port.log;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;

@@ -1,7 +1,9 @@
 package io.takhin.daemon.storage.compact;
 
+import io.takhin.common.file.Checksums;
 import io.takhin.common.record.BatchBuffers;
-import io.takhin.daemon.port.log.Expirations;
+import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogView;
 import io.takhin.daemon.storage.segment.BatchBytes;
@@ -183,7 +185,11 @@ final class CleaningRound {
         var filter =
                 new NewestRecords(newest, nowMs, log.config().deleteRetentionMs, keepsTombstones || log.isCopied());
         var space = BatchBuffers.allocate(bytes.limit() + Math.max(MARGIN_BYTES, bytes.limit() / 64));
-        var kept = MemoryRecords.readableRecords(bytes)
+        // In the dirty part, a horizon may be another replica's. The retention begins when this one removes the values.
+        boolean renews = !keepsTombstones
+                && batch.deleteHorizonMs().isPresent()
+                && batch.lastOffset() >= view.manifest().cleanedOffset();
+        var kept = MemoryRecords.readableRecords(renews ? withoutHorizon(bytes) : bytes)
                 .filterTo(filter, space, buffers, Integer.MAX_VALUE)
                 .outputBuffer()
                 .flip();
@@ -194,5 +200,13 @@ final class CleaningRound {
                     keepsTombstones && !BatchBytes.parse(kept).deleteHorizonMs().equals(batch.deleteHorizonMs());
             out.append(beginsEarly ? bytes : kept);
         }
+    }
+
+    /** A copy that the filter gives a new horizon. The old one remains the base of the records' timestamps. */
+    private static ByteBuffer withoutHorizon(ByteBuffer batch) throws IOException {
+        var copy = BatchBuffers.allocate(batch.limit()).put(batch.duplicate()).flip();
+        copy.putShort(
+                BatchFormat.ATTRIBUTES, (short) (copy.getShort(BatchFormat.ATTRIBUTES) & ~BatchFormat.DELETE_HORIZON));
+        return copy.putInt(BatchFormat.CRC, Checksums.crc32c(copy.duplicate().position(BatchFormat.ATTRIBUTES)));
     }
 }

@@ -1,6 +1,6 @@
 package io.takhin.daemon.storage.compact;
 
-import io.takhin.daemon.port.log.Expirations;
+import io.takhin.common.record.Expirations;
 import java.security.DigestException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;

@@ -2,9 +2,9 @@ package io.takhin.daemon.storage.log;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.file.Writeback;
 import io.takhin.daemon.port.log.CopiedBatches;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.MissedDeletionsException;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.ReplicaLog;

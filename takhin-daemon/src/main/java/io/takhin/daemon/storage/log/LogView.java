@@ -80,7 +80,8 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
                     stableOffset,
                     aborted.stream()
                             .map(each -> new ReadResult.AbortedTxn(each.producerId(), each.firstOffset()))
-                            .toList()));
+                            .toList(),
+                    manifest.expirations()));
         }
     }
 

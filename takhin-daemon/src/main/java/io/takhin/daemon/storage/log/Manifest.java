@@ -1,7 +1,7 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.replica.OffsetRange;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.storage.segment.BatchBytes;
 import io.takhin.daemon.storage.segment.Segment;

@@ -1,6 +1,6 @@
 package io.takhin.daemon.storage.repair;
 
-import io.takhin.daemon.port.log.Expirations;
+import io.takhin.common.record.Expirations;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

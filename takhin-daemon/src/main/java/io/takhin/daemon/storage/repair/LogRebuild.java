@@ -2,8 +2,8 @@ package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.port.log.CopiedBatches;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Commit;

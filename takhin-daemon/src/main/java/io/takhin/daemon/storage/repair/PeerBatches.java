@@ -1,8 +1,8 @@
 package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.replica.BatchHeader;
-import io.takhin.daemon.port.log.Expirations;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.segment.BatchBytes;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.takhin.daemon.storage.repair;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.port.log.Expirations;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.storage.log.LeaderEpochs;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;

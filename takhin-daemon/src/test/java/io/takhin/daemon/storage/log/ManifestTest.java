@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.port.log.Expirations;
+import io.takhin.common.record.Expirations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

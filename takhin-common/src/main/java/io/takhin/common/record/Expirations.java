@@ -1,11 +1,11 @@
-package io.takhin.daemon.port.log;
+package io.takhin.common.record;
 
 import java.util.Optional;
 
 /**
  * The tombstones and transaction markers that a log no longer has. It has removed their records before them, but
  * another replica may still have those, and would show them without the tombstone or marker. {@link #followedBy} is the
- * rule for every log that takes batches of several replicas.
+ * rule for every log or backup that takes batches of several replicas.
  *
  * @param endOffset none is missing from this offset on
  * @param hash equal in two logs only if they lack the same ones
@@ -15,7 +15,7 @@ public record Expirations(long endOffset, long hash) {
     /** Those of a log that lacks none, such as the Raft log. */
     public static final Expirations NONE = new Expirations(0, 0);
 
-    /** Those of files without a manifest, which fit no other source. */
+    /** Those of batches of unknown origin, which fit no other source. */
     public static Expirations unknown(int source) {
         return new Expirations(Long.MAX_VALUE, source);
     }
