@@ -605,6 +605,12 @@ class PlacementIT {
         RaftFixture.await("records of " + partition + ": " + expected, Duration.ofSeconds(20), () -> {
             try {
                 return valuesFrom(node, partition, 0).equals(expected);
+            } catch (AssertionError e) {
+                // The balancer may be moving the leadership.
+                if (String.valueOf(e.getMessage()).contains("NOT_READY")) {
+                    return false;
+                }
+                throw e;
             } catch (Exception e) {
                 throw new AssertionError(e);
             }

@@ -147,8 +147,8 @@ public final class LostEntries {
                                 + ", which may have the only copy of acknowledged entries, since " + doubt.cause()
                                 + ". Start " + absent + "; or, to accept the loss, " + acceptance(group));
             case VotingRule.Lost(var after) ->
-                Optional.of(group.name() + " has lost its entries after " + after.index() + " on all voters; here, "
-                        + doubt.cause() + ". To accept the loss, " + acceptance(group));
+                Optional.of(group.name() + " has lost its entries from " + (after.index() + 1)
+                        + " on all voters; here, " + doubt.cause() + ". To accept the loss, " + acceptance(group));
         };
     }
 

@@ -1,7 +1,5 @@
 package org.apache.ratis.server.storage;
 
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageMetadata;
 import io.takhin.raft.RatisForms;
 import io.takhin.raft.loss.RaftMeta;
 import java.io.File;
