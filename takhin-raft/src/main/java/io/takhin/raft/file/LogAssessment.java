@@ -64,8 +64,18 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         return usable.isEmpty() ? snapshot : usable.getLast().last().max(snapshot);
     }
 
-    /** The last entry that it certainly had. */
+    /**
+     * The last entry that it certainly had. No crash destroys the mark, so without it an unclear end counts as a loss.
+     */
     LogPosition reached() {
+        var shown = shown();
+        return mark.equals(LogMark.NONE) && !isBounded()
+                ? shown.max(new LogPosition(end().term(), end().index() + 1))
+                : shown;
+    }
+
+    /** The last entry that any file shows. */
+    private LogPosition shown() {
         var reached = end().max(mark.synced());
         for (var segment : segments) {
             reached = segment.isEmpty() ? reached : reached.max(segment.last());
@@ -85,7 +95,7 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         }
         return !segments.isEmpty()
                 && segments.getLast().end() == End.MARKED
-                && segments.getLast().last().equals(reached());
+                && segments.getLast().last().equals(shown());
     }
 
     /** Whether the mark is exact and no file shows that it is an older version. */
@@ -110,7 +120,9 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
             return Optional.of(damaged.get().file() + " is damaged");
         }
         if (!reached().isAheadOf(end())) {
-            return Optional.empty();
+            return mark.equals(LogMark.NONE)
+                    ? Optional.of(LogMark.file(current) + " is damaged or missing")
+                    : Optional.empty();
         }
         long next = end().index() + 1;
         return Optional.of(segments.stream()
@@ -123,7 +135,7 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
     /** The doubt of a replica, including a stored one; empty if it has all that it has acknowledged. */
     Optional<LogDoubt> doubt(RaftMeta meta, Path current) {
         long term = meta.term();
-        var atMost = isBounded() || term == 0 ? reached() : new LogPosition(term, Long.MAX_VALUE);
+        var atMost = term == 0 ? end() : isBounded() ? reached() : new LogPosition(term, Long.MAX_VALUE);
         var cause = damage(current).orElse("the last write in " + current + " is incomplete or damaged");
         return Stream.concat(Stream.ofNullable(meta.doubt()), Stream.of(new LogDoubt(reached(), atMost, cause)))
                 .filter(doubt -> doubt.atMost().isAheadOf(end()))

@@ -29,6 +29,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.raftlog.segmented.LogGuard;
@@ -90,6 +91,13 @@ final class RatisReplica implements RaftReplica {
         return isOpen() ? Optional.of(LogGuard.of(division())) : Optional.empty();
     }
 
+    /** The newest configuration. While a leader repairs the log, Ratis passes through all earlier ones. */
+    private RaftConfiguration configuration() {
+        var division = division();
+        var lost = isOpen() ? LogGuard.of(division).lostConfiguration() : Optional.<RaftConfiguration>empty();
+        return lost.orElseGet(division::getRaftConf);
+    }
+
     private RaftServer server() {
         return node.server();
     }
@@ -130,7 +138,7 @@ final class RatisReplica implements RaftReplica {
     @Override
     public boolean isMember() {
         var division = division();
-        return division.getRaftConf().getPeer(division.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+        return configuration().getPeer(division.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
     }
 
     @Override
@@ -180,7 +188,7 @@ final class RatisReplica implements RaftReplica {
     public Optional<RaftMember> leaderMember() {
         var division = division();
         return Optional.ofNullable(division.getInfo().getLeaderId())
-                .map(leader -> division.getRaftConf().getPeer(leader, RaftPeerRole.FOLLOWER))
+                .map(leader -> configuration().getPeer(leader, RaftPeerRole.FOLLOWER))
                 .map(RatisForms::member);
     }
 
@@ -215,12 +223,12 @@ final class RatisReplica implements RaftReplica {
 
     @Override
     public List<RaftMember> voters() {
-        return members(division().getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER));
+        return members(configuration().getAllPeers(RaftPeerRole.FOLLOWER));
     }
 
     @Override
     public List<RaftMember> electorate() {
-        var configuration = division().getRaftConf();
+        var configuration = configuration();
         var previous = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER);
         return members(
                 previous.isEmpty() || previous.size() % 2 != 0
@@ -243,7 +251,7 @@ final class RatisReplica implements RaftReplica {
 
     /** A member whose role is changing is in both lists of the joint configuration, and counts as a voter. */
     private List<RaftPeer> listeners() {
-        var configuration = division().getRaftConf();
+        var configuration = configuration();
         return configuration.getAllPeers(RaftPeerRole.LISTENER).stream()
                 .filter(peer -> configuration.getPeer(peer.getId(), RaftPeerRole.FOLLOWER) == null)
                 .toList();
@@ -255,7 +263,7 @@ final class RatisReplica implements RaftReplica {
 
     @Override
     public long membershipIndex() {
-        return division().getRaftConf().getLogEntryIndex();
+        return configuration().getLogEntryIndex();
     }
 
     @Override

@@ -11,7 +11,7 @@ public interface LogIntegrity {
     Optional<LogDoubt> doubt();
 
     /** What other replicas need for {@link VotingRule#review}. */
-    LogReport report() throws IOException;
+    LogReport report();
 
     /** Applies the verdict {@link VotingRule.Complete}; durable on return. */
     void bound(LogPosition complete) throws IOException;

@@ -32,7 +32,7 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
     public static final long UNKNOWN_BOOT = 0;
 
     /** Stands for a missing or damaged file. */
-    public static final LogMark NONE = new LogMark(UNKNOWN_BOOT, LogPosition.START, LogPosition.START, 0);
+    public static final LogMark NONE = new LogMark(2, LogPosition.START, LogPosition.START, 0);
 
     static final long THIS_BOOT = readBoot();
 
@@ -94,7 +94,7 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
         return (int) crc.getValue();
     }
 
-    /** The variant bits of a UUID keep it apart from the two constants. */
+    /** The variant bits of a UUID keep it apart from the constants. */
     private static long readBoot() {
         try (var lines = Files.newBufferedReader(Path.of("/proc/sys/kernel/random/boot_id"))) {
             return UUID.fromString(String.valueOf(lines.readLine())).getLeastSignificantBits();

@@ -65,9 +65,13 @@ public record RaftMeta(
     }
 
     /** Decodes the configuration. */
-    public Optional<LogEntryProto> configurationEntry() throws IOException {
-        return configuration.isEmpty()
-                ? Optional.empty()
-                : Optional.of(LogEntryProto.parseFrom(Base64.getDecoder().decode(configuration)));
+    public Optional<LogEntryProto> configurationEntry() {
+        try {
+            return configuration.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(LogEntryProto.parseFrom(Base64.getDecoder().decode(configuration)));
+        } catch (IOException e) {
+            throw new IllegalStateException("an invalid configuration has a valid checksum", e);
+        }
     }
 }

@@ -28,7 +28,7 @@ public final class NodeFiles {
     }
 
     private static String replacement(String directory) {
-        return "to copy the node's data from the other nodes and keep its old files, run while it is stopped:"
+        return "to copy what the other nodes have and keep this node's old files aside, run while it is stopped:"
                 + " takhin server reset --force --data-dir " + directory;
     }
 

@@ -104,7 +104,7 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
     }
 
     /** The stored configuration, if any. */
-    public @Nullable RaftConfiguration readRaftConfiguration() throws IOException {
+    public @Nullable RaftConfiguration readRaftConfiguration() {
         return meta.configurationEntry().map(LogProtoUtils::toRaftConfiguration).orElse(null);
     }
 

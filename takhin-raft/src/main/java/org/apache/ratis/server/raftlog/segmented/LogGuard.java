@@ -68,12 +68,13 @@ public final class LogGuard implements LogIntegrity {
     }
 
     /** The stored configuration, if the log has lost its entry. */
-    public Optional<RaftConfiguration> lostConfiguration() throws IOException {
-        return storage.meta()
-                .configurationEntry()
-                .filter(entry ->
-                        doubt().isPresent() && RatisForms.position(entry).isAheadOf(last()))
-                .map(LogProtoUtils::toRaftConfiguration);
+    public Optional<RaftConfiguration> lostConfiguration() {
+        var meta = storage.meta();
+        return meta.doubt() == null
+                ? Optional.empty()
+                : meta.configurationEntry()
+                        .filter(entry -> RatisForms.position(entry).isAheadOf(last()))
+                        .map(LogProtoUtils::toRaftConfiguration);
     }
 
     /** Whether the replica may vote for itself. */
@@ -82,7 +83,7 @@ public final class LogGuard implements LogIntegrity {
     }
 
     @Override
-    public LogReport report() throws IOException {
+    public LogReport report() {
         var division = Objects.requireNonNull(server);
         // Read before the end of the log, which must include what they imply.
         var doubt = doubt();

@@ -146,6 +146,9 @@ final class SegmentedRaftLogReader implements Closeable {
         if (last >= 0) {
             return next == last + 1 ? SegmentScan.End.CLOSED : SegmentScan.End.DAMAGED;
         }
+        if (header.closed() && position == bytes.size()) {
+            return SegmentScan.End.MARKED;
+        }
         var rest = bytes.at(position, Long.BYTES);
         return rest.remaining() >= Long.BYTES && rest.getLong() == header.endMarker(position)
                 ? SegmentScan.End.MARKED

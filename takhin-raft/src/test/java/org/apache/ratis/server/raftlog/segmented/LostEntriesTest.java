@@ -108,6 +108,14 @@ class LostEntriesTest {
             fault = fault == Fault.OLDER && stop.compareTo(Stop.POWER_LOSS) >= 0 ? Fault.NONE : fault;
             var file = pick(List.copyOf(read().keySet()));
             damage(file, fault);
+            // Both are written at every sync, so one event can damage both.
+            boolean markLost = file.toString().contains("inprogress")
+                    && fault != Fault.NONE
+                    && fault != Fault.OLDER
+                    && random.nextBoolean();
+            if (markLost) {
+                damage(LogMark.file(current), Fault.EMPTIED);
+            }
 
             // When
             var offline = OfflineLog.read(directory.resolve("raft"), snapshot);
@@ -124,7 +132,22 @@ class LostEntriesTest {
                     + log.guard().doubt();
             assertEquals(log.guard().last(), offline.end(), what);
             assertEquals(log.guard().doubt().isPresent(), offline.doubt().isPresent(), what);
-            check(what, damage.isPresent(), stop);
+            check(what, damage.isPresent(), !markLost && stop.compareTo(Stop.POWER_LOSS) < 0);
+            if (markLost && !log.guard().last().equals(acknowledged())) {
+                assertTrue(
+                        damage.isPresent()
+                                && log.guard()
+                                        .doubt()
+                                        .orElseThrow()
+                                        .atLeast()
+                                        .isAheadOf(log.guard().last()),
+                        what);
+            }
+            if (!markLost && (!file.equals(LogMark.file(current)) || stop != Stop.TORN_WRITE)) {
+                log.guard()
+                        .doubt()
+                        .ifPresent(doubt -> assertFalse(doubt.atLeast().isAheadOf(acknowledged()), what));
+            }
             if (fault == Fault.NONE) {
                 assertEquals(Optional.empty(), damage, what);
                 assertEquals(acknowledged(), log.guard().last(), what);
@@ -174,17 +197,16 @@ class LostEntriesTest {
         }
     }
 
-    private void check(String what, boolean reported, Stop stop) throws IOException {
+    private void check(String what, boolean reported, boolean exact) throws IOException {
         var guard = log.guard();
         assertEquals(term, log.loadMetadata().getTerm(), what);
         for (long index = snapshot.index() + 1; index <= guard.last().index(); index++) {
             assertEquals(entries.get((int) index), log.get(index), what);
         }
-        guard.doubt().ifPresent(doubt -> assertFalse(doubt.atLeast().isAheadOf(acknowledged()), what));
         if (!guard.last().equals(acknowledged())) {
             assertFalse(guard.mayCampaign(), what);
             assertFalse(guard.mayVoteFor(new LogPosition(acknowledged().term(), entries.size() - 2)), what);
-            if (stop == Stop.CLOSE || stop == Stop.KILL) {
+            if (exact) {
                 assertTrue(reported && guard.mayVoteFor(acknowledged()), what);
             }
         }
