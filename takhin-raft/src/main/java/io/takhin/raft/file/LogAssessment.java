@@ -26,11 +26,12 @@ import org.apache.ratis.server.raftlog.segmented.SegmentScan.End;
 record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark mark) {
 
     /** Reads a log; the listener gets its intact entries in any order. */
-    static LogAssessment read(Path current, LogPosition snapshot, Consumer<LogEntryProto> listener) throws IOException {
+    static LogAssessment read(Path current, int logId, LogPosition snapshot, Consumer<LogEntryProto> listener)
+            throws IOException {
         var segments = new ArrayList<SegmentScan>();
         try (var files = Files.newDirectoryStream(current, SegmentScan::isSegment)) {
             for (var file : files) {
-                segments.add(SegmentScan.of(file, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX, listener));
+                segments.add(SegmentScan.of(file, logId, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX, listener));
             }
         }
         segments.sort(Comparator.comparingLong(SegmentScan::first)

@@ -50,7 +50,7 @@ public final class OfflineLog {
         this.current = current;
         this.meta = meta;
         this.configuration = meta.configurationEntry().orElse(null);
-        this.files = LogAssessment.read(current, snapshot, this::note);
+        this.files = LogAssessment.read(current, meta.logId(), snapshot, this::note);
     }
 
     /**
@@ -68,7 +68,7 @@ public final class OfflineLog {
     public static OfflineLog create(Path directory, LogPosition snapshot) throws IOException {
         var current = directory.resolve("current");
         DurableFiles.createDirectories(current);
-        return new OfflineLog(current, RaftMeta.EMPTY, snapshot);
+        return new OfflineLog(current, RaftMeta.of(String.valueOf(directory.getFileName())), snapshot);
     }
 
     private void note(LogEntryProto entry) {
@@ -152,10 +152,10 @@ public final class OfflineLog {
         RaftLogRecovery.reduce(files, current, true);
         // A log must never be of a later term than the stored one.
         RaftMeta.file(current).write(meta.withVote(newTerm, ""));
-        RaftFiles.writeOpenSegment(current, entries);
+        RaftFiles.writeOpenSegment(current, meta.logId(), entries);
         RaftFiles.writeState(
                 current,
-                RaftMeta.EMPTY.withConfiguration(entries.getFirst()),
+                meta.withDoubt(null).withSnapshot(files.snapshot().index()).withConfiguration(entries.getFirst()),
                 new LogPosition(newTerm, entries.getLast().getIndex()));
     }
 }

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.raftlog.segmented.SegmentFile;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.server.raftlog.segmented.SpareSegments;
 import org.apache.ratis.util.SizeInBytes;
 
@@ -93,11 +92,11 @@ public final class RaftFiles {
     }
 
     /** Writes a new open segment with these entries. */
-    static void writeOpenSegment(Path current, List<LogEntryProto> entries) throws IOException {
+    static void writeOpenSegment(Path current, int logId, List<LogEntryProto> entries) throws IOException {
         var file = current.resolve(OPEN + entries.getFirst().getIndex());
         long size = entries.stream().mapToLong(LogEntryProto::getSerializedSize).sum() + BUFFER_BYTES;
-        try (var out = new SegmentedRaftLogOutputStream(
-                file.toFile(), false, size, 0, ByteBuffer.allocateDirect(Math.toIntExact(size)))) {
+        try (var out = SegmentFile.write(
+                file.toFile(), logId, false, size, ByteBuffer.allocateDirect(Math.toIntExact(size)))) {
             for (var entry : entries) {
                 out.write(entry);
             }

@@ -55,16 +55,17 @@ public final class RaftGroupSeed {
         FileUtils.deleteFully(partial);
         var current = partial.resolve(CURRENT);
         DurableFiles.createDirectories(current);
+        var meta = RaftMeta.of(id.toString());
         if (peers.isEmpty()) {
-            RaftFiles.writeState(current, RaftMeta.EMPTY, LogPosition.START);
+            RaftFiles.writeState(current, meta, LogPosition.START);
         } else {
             var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(0);
             peers.forEach(peer -> entry.getConfigurationEntryBuilder()
                     .addPeers(RatisForms.peer(peer).getRaftPeerProto()));
             var first = entry.build();
-            RaftFiles.writeOpenSegment(current, List.of(first));
+            RaftFiles.writeOpenSegment(current, meta.logId(), List.of(first));
 
-            RaftFiles.writeState(current, RaftMeta.EMPTY.withConfiguration(first), new LogPosition(term, 0));
+            RaftFiles.writeState(current, meta.withConfiguration(first), new LogPosition(term, 0));
         }
         Files.move(partial, directory);
         DurableFiles.syncDirectory(groups);

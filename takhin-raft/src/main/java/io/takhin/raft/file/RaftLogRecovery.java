@@ -38,7 +38,7 @@ public final class RaftLogRecovery {
             throws IOException {
         var file = RaftMeta.file(current);
         var meta = RaftMeta.read(current);
-        var log = LogAssessment.read(current, snapshot, _ -> {});
+        var log = LogAssessment.read(current, meta.logId(), snapshot, _ -> {});
         if (log.reached().term() > meta.term()) {
             throw new DamagedFileException(file.path(), "is older than the node's entries, so a vote may be lost");
         }
@@ -60,7 +60,7 @@ public final class RaftLogRecovery {
         if (damage.isPresent() && meta.doubt() == null) {
             DurableFiles.deleteTree(current.resolveSibling(KEPT));
         }
-        if (damage.isPresent()) {
+        if (snapshot.index() < meta.snapshotIndex()) {
             DurableFiles.createDirectories(current.resolveSibling(KEPT));
         }
         var doubt = log.doubt(meta, current);

@@ -17,16 +17,23 @@ import org.jspecify.annotations.Nullable;
  * @param doubt null if the log has everything that the replica has acknowledged
  * @param snapshotIndex the index of a snapshot that was on disk, -1 for none. Its loss matters even with a complete
  *     log, which lacks the records that were taken over from another Raft group
+ * @param logId 24 bits that tell the files of this log from those of other Raft groups; they outlast a forced recovery
  */
 public record RaftMeta(
         long term,
         String votedFor,
         String configuration,
         @Nullable LogDoubt doubt,
-        long snapshotIndex) {
+        long snapshotIndex,
+        int logId) {
 
-    /** The state of a new replica. */
-    public static final RaftMeta EMPTY = new RaftMeta(0, "", "", null, -1);
+    /** The state of a log without an id. */
+    public static final RaftMeta EMPTY = new RaftMeta(0, "", "", null, -1, 0);
+
+    /** The state of a new replica of the Raft group with this name. */
+    public static RaftMeta of(String group) {
+        return new RaftMeta(0, "", "", null, -1, group.hashCode() & 0xFF_FFFF);
+    }
 
     /** The file in the directory of a log. */
     public static StateFile<RaftMeta> file(Path current) {
@@ -45,23 +52,23 @@ public record RaftMeta(
 
     /** A copy with another term and vote. */
     public RaftMeta withVote(long newTerm, String candidate) {
-        return new RaftMeta(newTerm, candidate, configuration, doubt, snapshotIndex);
+        return new RaftMeta(newTerm, candidate, configuration, doubt, snapshotIndex, logId);
     }
 
     /** A copy with another configuration. */
     public RaftMeta withConfiguration(LogEntryProto entry) {
         return new RaftMeta(
-                term, votedFor, Base64.getEncoder().encodeToString(entry.toByteArray()), doubt, snapshotIndex);
+                term, votedFor, Base64.getEncoder().encodeToString(entry.toByteArray()), doubt, snapshotIndex, logId);
     }
 
     /** A copy with another doubt, or none. */
     public RaftMeta withDoubt(@Nullable LogDoubt newDoubt) {
-        return new RaftMeta(term, votedFor, configuration, newDoubt, snapshotIndex);
+        return new RaftMeta(term, votedFor, configuration, newDoubt, snapshotIndex, logId);
     }
 
     /** A copy with another snapshot. */
     public RaftMeta withSnapshot(long index) {
-        return new RaftMeta(term, votedFor, configuration, doubt, index);
+        return new RaftMeta(term, votedFor, configuration, doubt, index, logId);
     }
 
     /** Decodes the configuration. */

@@ -6,8 +6,10 @@ import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,5 +47,26 @@ class OfflineLogTest {
 
         // When, then
         assertEquals(snapshot, OfflineLog.read(directory, snapshot).lastCommand());
+    }
+
+    @Test
+    void aFileOfAnotherRaftGroupIsDamage() throws IOException {
+        // Given
+        for (var group : List.of("a", "b")) {
+            OfflineLog.create(directory.resolve(group), NO_SNAPSHOT).force(VOTER, List.of());
+        }
+
+        // When
+        Files.write(
+                directory.resolve("a/current/log_inprogress_0"),
+                Files.readAllBytes(directory.resolve("b/current/log_inprogress_0")));
+
+        // Then
+        var log = OfflineLog.read(directory.resolve("a"), NO_SNAPSHOT);
+        assertEquals(LogPosition.START, log.end());
+        assertEquals(0, log.doubt().orElseThrow().atLeast().index());
+        assertEquals(
+                Optional.empty(),
+                OfflineLog.read(directory.resolve("b"), NO_SNAPSHOT).doubt());
     }
 }

@@ -91,7 +91,7 @@ class NodeFormatsTest {
                     1,
                     4,
                     List.of(new RaftMember(3, "b:1"))),
-            new RaftMeta(2, "n1", "CAE=", new LogDoubt(new LogPosition(2, 7), new LogPosition(2, 9), "damaged"), 5),
+            new RaftMeta(2, "n1", "CAE=", new LogDoubt(new LogPosition(2, 7), new LogPosition(2, 9), "damaged"), 5, 77),
             new ReplicaQuery.SnapshotProgress(8, 7, "full"),
             new JoinTicket("i", "s", 4, "c", "h", List.of("a:3")),
             PeerAdmission.refused("known", "reset it"),

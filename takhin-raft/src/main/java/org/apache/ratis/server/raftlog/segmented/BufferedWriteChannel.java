@@ -41,6 +41,9 @@ final class BufferedWriteChannel implements Closeable {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
+    /** The id for the header of a new file, which Ratis's stream can't pass to {@link #open}. */
+    static final ScopedValue<Integer> LOG_ID = ScopedValue.newInstance();
+
     private final File file;
     private final FileChannel channel;
     private final SegmentHeader header;
@@ -72,7 +75,7 @@ final class BufferedWriteChannel implements Closeable {
      */
     static BufferedWriteChannel open(File file, boolean append, ByteBuffer buffer) throws IOException {
         var path = file.toPath();
-        var created = SegmentHeader.create();
+        var created = SegmentHeader.create(LOG_ID.orElse(0));
         boolean reused = !append && SpareSegments.reuse(path, created);
         var channel =
                 FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMarkFile;
 import java.io.File;
@@ -12,6 +13,7 @@ import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache.TruncationSegments;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +61,7 @@ final class LogFiles {
     }
 
     private void open(File file, boolean append) throws IOException {
-        open = new SegmentedRaftLogOutputStream(file, append, segmentBytes, 0, buffer);
+        open = SegmentFile.write(file, ((RaftStorageImpl) storage).meta().logId(), append, segmentBytes, buffer);
     }
 
     void write(LogEntryProto entry) throws IOException {

@@ -1,7 +1,9 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,6 +43,13 @@ public final class SegmentFile {
                 }
             }
         }
+    }
+
+    /** Opens a file of the log with this id for writing; a new one unless {@code append}. */
+    public static SegmentedRaftLogOutputStream write(
+            File file, int logId, boolean append, long bytesMax, ByteBuffer buffer) throws IOException {
+        return ScopedValue.where(BufferedWriteChannel.LOG_ID, logId)
+                .call(() -> new SegmentedRaftLogOutputStream(file, append, bytesMax, 0, buffer));
     }
 
     /** Adds the name that the file will get now that the segment is closed. */

@@ -1,5 +1,7 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import io.takhin.raft.loss.RaftMeta;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -9,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * The header of a Raft log file, as long as Ratis's own:
  *
  * <pre>
- * [T k L] [state: o = open, c = closed cleanly] [salt, 4 bytes]
+ * [log id, 3 bytes] [state: o = open, c = closed cleanly] [salt, 4 bytes]
  * </pre>
  *
  * <p>The salt distinguishes the file's entries from older ones on the same blocks: the checksum of each entry is XORed
@@ -19,23 +21,23 @@ import org.jspecify.annotations.NullMarked;
  * @param plain whether it is Ratis's own header; entries then have plain checksums
  * @param closed whether the file was closed after everything in it had been synced
  * @param salt random; 0 if {@code plain}
+ * @param logId see {@link RaftMeta#logId}
  */
 @NullMarked
-record SegmentHeader(boolean plain, boolean closed, int salt) {
+record SegmentHeader(boolean plain, boolean closed, int salt, int logId) {
 
     static final int BYTES = SegmentedRaftLogFormat.getHeaderLength();
 
-    static final SegmentHeader PLAIN = new SegmentHeader(true, false, 0);
+    static final SegmentHeader PLAIN = new SegmentHeader(true, false, 0, 0);
 
     private static final SecureRandom SALTS = new SecureRandom();
-    private static final int NAME = 'T' << 24 | 'k' << 16 | 'L' << 8;
     private static final int END = 'E' << 16 | 'n' << 8 | 'd';
-    private static final int OPEN = NAME | 'o';
-    private static final int CLOSED = NAME | 'c';
+    private static final int OPEN = 'o';
+    private static final int CLOSED = 'c';
 
     /** The header of a new file, with an unpredictable salt. */
-    static SegmentHeader create() {
-        return new SegmentHeader(false, false, SALTS.nextInt());
+    static SegmentHeader create(int logId) {
+        return new SegmentHeader(false, false, SALTS.nextInt(), logId);
     }
 
     /** Parses the header at the buffer's position; empty if it is incomplete or invalid. */
@@ -47,21 +49,22 @@ record SegmentHeader(boolean plain, boolean closed, int salt) {
         if (bytes.equals(SegmentedRaftLogFormat.getHeaderBytebuffer())) {
             return Optional.of(PLAIN);
         }
-        int name = bytes.getInt(0);
-        return name == OPEN || name == CLOSED
-                ? Optional.of(new SegmentHeader(false, name == CLOSED, bytes.getInt(Integer.BYTES)))
+        int state = bytes.getInt(0) & 0xFF;
+        return state == OPEN || state == CLOSED
+                ? Optional.of(new SegmentHeader(
+                        false, state == CLOSED, bytes.getInt(Integer.BYTES), bytes.getInt(0) >>> Byte.SIZE))
                 : Optional.empty();
     }
 
     SegmentHeader closed(boolean now) {
-        return new SegmentHeader(plain, now, salt);
+        return new SegmentHeader(plain, now, salt, logId);
     }
 
     ByteBuffer bytes() {
         return plain
                 ? SegmentedRaftLogFormat.getHeaderBytebuffer()
                 : ByteBuffer.allocate(BYTES)
-                        .putInt(closed ? CLOSED : OPEN)
+                        .putInt(logId << Byte.SIZE | (closed ? CLOSED : OPEN))
                         .putInt(salt)
                         .flip();
     }

@@ -48,11 +48,12 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
     /**
      * Reads a whole file, and passes the intact entries that it meets to a listener.
      *
+     * @param logId a file of another log counts as damaged
      * @param snapshotIndex the last entry that a snapshot covers, or -1
      * @throws IOException if it can't be read; not for damage
      */
     public static SegmentScan of(
-            Path file, long snapshotIndex, SizeInBytes entryBytesMax, Consumer<LogEntryProto> listener)
+            Path file, int logId, long snapshotIndex, SizeInBytes entryBytesMax, Consumer<LogEntryProto> listener)
             throws IOException {
         try (var in = SegmentedRaftLogReader.open(file.toFile(), entryBytesMax)) {
             try {
@@ -60,6 +61,9 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
                     return empty(file, in, End.UNKNOWN);
                 }
             } catch (CorruptedFileException e) {
+                return empty(file, in, End.DAMAGED);
+            }
+            if (in.logId() != logId) {
                 return empty(file, in, End.DAMAGED);
             }
             var scan = read(file, in, listener);

@@ -155,6 +155,11 @@ final class SegmentedRaftLogReader implements Closeable {
                 : SegmentScan.End.UNKNOWN;
     }
 
+    /** The log that the file belongs to, after {@link #verifyHeader}. */
+    int logId() {
+        return header.logId();
+    }
+
     /** The index of the next entry. */
     long nextIndex() {
         return next;

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -121,7 +122,7 @@ class BufferedWriteChannelTest {
         var first = entry(0, 1_000);
         int end = SegmentFixture.HEADER_BYTES + SegmentFixture.bytes(first);
         try (var disk = new FullDisk(file, end + 500)) {
-            var log = BufferedWriteChannel.startWith(file.toFile(), disk, SegmentHeader.create(), buffer);
+            var log = BufferedWriteChannel.startWith(file.toFile(), disk, SegmentHeader.create(0), buffer);
             put(log, first);
             log.flush();
             put(log, entry(1, 1_000));

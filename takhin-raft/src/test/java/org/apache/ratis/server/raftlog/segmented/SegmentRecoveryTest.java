@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.HEADER_BYTES;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.bytes;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.entry;
@@ -187,7 +188,8 @@ class SegmentRecoveryTest {
             Files.write(file, Arrays.copyOf(whole, cut));
             assertEquals(List.of(), read(file));
         }
-        whole[2] ^= 1;
+        // The state. SegmentScan checks the id before it.
+        whole[3] ^= 1;
         Files.write(file, whole);
         assertThrows(IOException.class, () -> read(file));
     }
