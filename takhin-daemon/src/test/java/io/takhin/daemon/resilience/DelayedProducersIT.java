@@ -67,7 +67,7 @@ class DelayedProducersIT {
             addProducers(admin, "orders", 1);
 
             // When
-            var refusal = addProducers(admin, "flood", 500).orElseThrow();
+            var refusal = flood(admin);
             var sent = Stream.generate(() -> delayed.send(RECORD)).limit(50).toList();
             ServeCluster.await(
                     "the new producer retries",
@@ -118,11 +118,7 @@ class DelayedProducersIT {
             admin.call(AdminMethods.SERVER_DRAIN, new ServerDrain.Request("2", true, false, null), TIMEOUT);
 
             // When
-            var refusal = addProducers(admin, "flood", 1000).orElseThrow();
-            // A long garbage collection of the follower costs the leader of two nodes its majority.
-            for (int elections = 0; elections < 5 && refusal.code() != ErrorCode.OVERLOADED; elections++) {
-                refusal = addProducers(admin, "flood", 1000).orElseThrow();
-            }
+            var refusal = flood(admin);
 
             // Then
             assertEquals(ProducerMemory.DELAYED, refusal.message());
@@ -144,6 +140,16 @@ class DelayedProducersIT {
         return admin.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT).reasons().stream()
                 .map(Health.Reason::code)
                 .toList();
+    }
+
+    /** Fills the memory. A long garbage collection can cause an election, which fails a frame as well. */
+    private AdminError flood(HttpAdminClient admin) throws InterruptedException {
+        var refusal = addProducers(admin, "flood", 1000).orElseThrow();
+        for (int elections = 0; elections < 5 && refusal.code() != ErrorCode.OVERLOADED; elections++) {
+            ServeCluster.await("a leader", () -> !reasons(admin).contains("not-ready"));
+            refusal = addProducers(admin, "flood", 1000).orElseThrow();
+        }
+        return refusal;
     }
 
     /** Sends frames with new producers until one is refused. Large numbers make each take the most memory. */
