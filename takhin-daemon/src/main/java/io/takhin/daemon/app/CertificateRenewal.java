@@ -1,5 +1,6 @@
 package io.takhin.daemon.app;
 
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityChange.InstallCa;
 import io.takhin.daemon.core.security.SecurityChange.RequireNodeTls;
@@ -56,6 +57,20 @@ final class CertificateRenewal implements AutoCloseable {
             executor.execute(this::run);
         } catch (RejectedExecutionException e) {
             LOG.atDebug().log("the node is stopping");
+        }
+    }
+
+    /**
+     * Replaces a certificate without the node's host names, such as that from a join, before clients see it. Blocks.
+     */
+    void addHostNames(MetadataImage image) {
+        var ca = image.security().ca();
+        try {
+            if (ca != null) {
+                certificates.renew(ca, new NodeName(image.clusterId(), nodeId));
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.atError().setCause(e).log("can't renew the node's certificate, trying again");
         }
     }
 

@@ -193,6 +193,10 @@ final class NodeSecurity implements AutoCloseable {
 
     /** Must be called when this node has applied the cluster's metadata. */
     synchronized void current(MetadataImage image, Runnable changed) {
+        var renewing = renewal;
+        if (renewing != null) {
+            renewing.addHostNames(image);
+        }
         current = true;
         apply(image, changed);
         access.outdated(false);
