@@ -129,7 +129,9 @@ class UpstreamReportsTest {
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith("org.apache.ratis.") || name.startsWith("org.apache.ratis.thirdparty.")) {
+            // The patches pass Ratis's types to this module's classes.
+            boolean own = name.startsWith("org.apache.ratis.") || name.startsWith("io.takhin.raft.");
+            if (!own || name.startsWith("org.apache.ratis.thirdparty.")) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {
