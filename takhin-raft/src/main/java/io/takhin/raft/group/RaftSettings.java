@@ -106,9 +106,6 @@ public final class RaftSettings {
         RaftServerConfigKeys.Log.setPurgeGap(p, 16);
         // Counted in entries: 256 entries of 1 MiB are a quarter of a gigabyte.
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, options.entriesKept());
-        // WARN_AND_RETURN would also drop acknowledged entries after a corrupt one. The operator decides about a
-        // damaged log.
-        RaftServerConfigKeys.Log.setCorruptionPolicy(p, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     }
 
     private static void appender(RaftProperties p) {
