@@ -1,6 +1,5 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMarkFile;
 import java.io.File;

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

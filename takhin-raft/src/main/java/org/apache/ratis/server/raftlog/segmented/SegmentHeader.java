@@ -1,6 +1,5 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import io.takhin.raft.loss.RaftMeta;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.HEADER_BYTES;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.bytes;
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.entry;
