@@ -69,7 +69,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
      * @throws TakhinException with CONFLICT if the directory has another id
      */
     Converted check(String wanted) throws IOException {
-        // Opening a command log truncates an incomplete last command, so a copy is opened.
+        // Opening a command log repairs its files, so a copy is opened.
         var copy = Files.createTempDirectory("takhin-init-");
         try {
             try (var files = Files.newDirectoryStream(DirectBootstrap.commands(data))) {

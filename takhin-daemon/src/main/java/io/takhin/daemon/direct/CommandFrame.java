@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The commands of one group commit in a command segment. Each frame is synced before the next one is written. So a
- * crash can only leave an incomplete frame at the end of the file; an invalid frame before a valid one is damage.
+ * The commands of one group commit in a command segment.
  *
  * <pre>
  *  0        4        8                16

@@ -1,6 +1,8 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.common.file.StateFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,10 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One file of the command log: a header and frames.
+ * One part of the command log: a header and frames. It is stored twice, and each frame is synced in the file before it
+ * is written to {@code FILE.copy}. So a crash leaves one of them intact, and so does damage to the other one.
  *
  * <pre>
  *  0                8                16
@@ -28,19 +35,20 @@ record CommandSegment(Path path, long firstIndex) {
 
     static final int HEADER_BYTES = 16;
 
+    private static final Logger LOG = LoggerFactory.getLogger(CommandSegment.class);
     private static final String SUFFIX = ".commands";
     private static final byte[] MAGIC = "TAKHCMD1".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * The contents of a segment.
+     * The contents of one of the two files.
      *
      * @param frames its valid frames, in order
-     * @param endBytes end of the last valid frame, in bytes
-     * @param fileBytes size of the file, including an incomplete frame
+     * @param validBytes the end of the last one, or of the header; 0 without a valid header
      */
-    record Scan(List<CommandFrame> frames, long endBytes, long fileBytes) {
-        boolean torn() {
-            return endBytes < fileBytes;
+    private record Scan(Path file, ByteBuffer bytes, List<CommandFrame> frames, int validBytes) {
+
+        boolean isIntact() {
+            return validBytes > 0 && validBytes == bytes.limit();
         }
     }
 
@@ -52,22 +60,21 @@ record CommandSegment(Path path, long firstIndex) {
     /** Creates an empty segment, durably. */
     static CommandSegment create(Path directory, long firstIndex) throws IOException {
         var segment = new CommandSegment(path(directory, firstIndex), firstIndex);
-        try (var channel = FileChannel.open(
-                segment.path,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE)) {
-            DurableFiles.writeFully(channel, segment.header());
-            channel.force(true);
+        for (var file : segment.files()) {
+            DurableFiles.replace(file, segment.header().array());
         }
-        DurableFiles.syncDirectory(directory);
         return segment;
     }
 
     /** The segments in a directory, oldest first. */
     static List<CommandSegment> list(Path directory) throws IOException {
-        return NumberedFile.list(directory, SUFFIX).stream()
-                .map(file -> new CommandSegment(file.path(), file.number()))
+        return Stream.concat(
+                        NumberedFile.list(directory, SUFFIX).stream(),
+                        NumberedFile.list(directory, SUFFIX + StateFile.COPY_SUFFIX).stream())
+                .map(NumberedFile::number)
+                .distinct()
+                .sorted()
+                .map(index -> new CommandSegment(path(directory, index), index))
                 .toList();
     }
 
@@ -80,14 +87,57 @@ record CommandSegment(Path path, long firstIndex) {
         return first;
     }
 
-    /** Reads the whole segment. An invalid frame at the end is incomplete; one before a valid frame is an error. */
-    Scan scan() throws IOException {
-        var bytes = ByteBuffer.wrap(Files.readAllBytes(path));
-        if (bytes.limit() < HEADER_BYTES) {
-            return new Scan(List.of(), 0, bytes.limit());
+    /** Both files, in the order in which they are written. */
+    List<Path> files() {
+        return List.of(path, path.resolveSibling(path.getFileName() + StateFile.COPY_SUFFIX));
+    }
+
+    /** Deletes both files; durable on return. */
+    void delete() throws IOException {
+        for (var file : files()) {
+            DurableFiles.delete(file);
         }
-        if (bytes.slice(0, HEADER_BYTES).compareTo(header()) != 0) {
-            throw damaged(0, "it has no header of a command segment");
+    }
+
+    /**
+     * Reads all frames, and makes both files equal to the one that has more of them. Durable on return.
+     *
+     * @throws DamagedFileException if that one is not intact or contradicts the other; nothing is changed
+     */
+    List<CommandFrame> recover() throws IOException {
+        var scans = Stream.of(scan(files().getLast()), scan(path))
+                .sorted(Comparator.comparingInt(Scan::validBytes).thenComparing(Scan::isIntact))
+                .toList();
+        var best = scans.getLast();
+        var other = scans.getFirst();
+        if (!best.isIntact()) {
+            throw new DamagedFileException(
+                    best.file, "is damaged at byte " + best.validBytes + ", and its copy can't repair it");
+        }
+        if (!best.bytes.slice(0, other.validBytes).equals(other.bytes.slice(0, other.validBytes))) {
+            throw new DamagedFileException(path, "and its copy have different commands");
+        }
+        // A killed process may have synced neither file.
+        DurableFiles.syncFile(best.file);
+        try (var out = FileChannel.open(other.file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (!other.bytes.equals(best.bytes)) {
+                DurableFiles.writeFully(out.position(other.validBytes), best.bytes.position(other.validBytes));
+                out.truncate(best.validBytes);
+                LOG.atWarn()
+                        .addKeyValue("file", other.file)
+                        .addKeyValue("position", other.validBytes)
+                        .log("Repaired an incomplete or damaged file of the command log from its copy");
+            }
+            out.force(true);
+        }
+        DurableFiles.syncParent(path);
+        return best.frames;
+    }
+
+    private Scan scan(Path file) throws IOException {
+        var bytes = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+        if (bytes.limit() < HEADER_BYTES || !bytes.slice(0, HEADER_BYTES).equals(header())) {
+            return new Scan(file, bytes, List.of(), 0);
         }
         var frames = new ArrayList<CommandFrame>();
         long nextIndex = firstIndex;
@@ -97,14 +147,13 @@ record CommandSegment(Path path, long firstIndex) {
                 size = CommandFrame.sizeAt(bytes, position)) {
             var frame = decode(bytes, position, size.getAsInt());
             if (frame.index() != nextIndex || frame.commands().isEmpty()) {
-                throw damaged(position, "it contains command " + frame.index() + ", expected " + nextIndex);
+                break;
             }
             frames.add(frame);
             nextIndex = frame.lastIndex() + 1;
             position += size.getAsInt();
         }
-        rejectLaterFrames(bytes, position);
-        return new Scan(frames, position, bytes.limit());
+        return new Scan(file, bytes, frames, position);
     }
 
     private CommandFrame decode(ByteBuffer bytes, int position, int size) throws IOException {
@@ -113,21 +162,6 @@ record CommandSegment(Path path, long firstIndex) {
         } catch (IOException e) {
             throw new IOException(path + ", byte " + position + ": " + e.getMessage(), e);
         }
-    }
-
-    private void rejectLaterFrames(ByteBuffer bytes, int position) throws IOException {
-        for (int later = position + 1; later <= bytes.limit() - CommandFrame.HEADER_BYTES; later++) {
-            if (CommandFrame.sizeAt(bytes, later).isPresent()) {
-                throw damaged(
-                        position, "the checksum of a command does not match, and valid ones follow at byte " + later);
-            }
-        }
-    }
-
-    /** An error for damage that a crash can't cause. */
-    IOException damaged(long position, String problem) {
-        return new IOException(path + " is damaged at byte " + position + ": " + problem + "; restore the directory "
-                + path.getParent() + " from a backup");
     }
 
     private ByteBuffer header() {

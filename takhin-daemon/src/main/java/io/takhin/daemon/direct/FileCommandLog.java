@@ -5,24 +5,26 @@ import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.metadata.CommandLog;
+import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The command log in a directory: {@link CommandSegment segments} of frames and the two newest
- * {@link MetadataSnapshotFile snapshots}. Commands that are committed together form one frame and share one fsync. Each
+ * {@link MetadataSnapshotFile snapshots}. Commands that are committed together form one frame and share its syncs. Each
  * snapshot starts a new segment. Segments that the older snapshot covers are deleted, so either snapshot and the
  * remaining segments lead to the latest state.
  *
- * <p>On opening, an incomplete frame at the very end is truncated: it was never acknowledged. Any other damage after
- * the newest valid snapshot is an error. A write that fails on a full disk is rolled back. After any other failed
- * write, further appends fail: only reopening shows what is on disk.
+ * <p>On opening, an incomplete or damaged file of a segment is repaired from its copy. Damage to both after the newest
+ * valid snapshot is an error. A write that fails on a full disk is rolled back. After any other failed write, further
+ * appends fail: only reopening shows what is on disk.
  */
 public final class FileCommandLog implements CommandLog {
 
@@ -31,7 +33,7 @@ public final class FileCommandLog implements CommandLog {
     private final Path directory;
     private Snapshot snapshot;
     private CommandSegment segment;
-    private FileChannel channel;
+    private List<FileChannel> channels;
     private long lastIndex;
     private boolean failed;
 
@@ -41,7 +43,7 @@ public final class FileCommandLog implements CommandLog {
         this.lastIndex = recovered.lastIndex();
         this.segment =
                 recovered.last().isPresent() ? recovered.last().get() : CommandSegment.create(directory, lastIndex + 1);
-        this.channel = FileChannel.open(segment.path(), StandardOpenOption.WRITE, StandardOpenOption.APPEND);
+        this.channels = channelsOf(segment);
     }
 
     /**
@@ -69,14 +71,18 @@ public final class FileCommandLog implements CommandLog {
             throw new IllegalArgumentException(
                     "commands of " + frame.limit() + " bytes exceed the limit of a frame, " + CommandFrame.LENGTH_MAX);
         }
-        long position = channel.size();
+        long position = channels.getFirst().size();
         try {
-            DurableFiles.writeFully(channel, frame);
-            channel.force(false);
+            for (var channel : channels) {
+                DurableFiles.writeFully(channel, frame.duplicate());
+                channel.force(false);
+            }
         } catch (IOException e) {
             throw rolledBack(e, segment.path() + " can't be written at byte " + position, () -> {
-                channel.truncate(position);
-                channel.force(false);
+                for (var channel : channels.reversed()) {
+                    channel.truncate(position);
+                    channel.force(false);
+                }
             });
         }
         lastIndex += commands.size();
@@ -116,7 +122,7 @@ public final class FileCommandLog implements CommandLog {
     public void replay(long index, Visitor visitor) throws IOException {
         var segments = CommandSegment.list(directory);
         for (int i = CommandSegment.firstNeeded(segments, index); i < segments.size(); i++) {
-            for (var frame : segments.get(i).scan().frames()) {
+            for (var frame : segments.get(i).recover()) {
                 long next = frame.index();
                 for (var command : frame.commands()) {
                     if (next > index) {
@@ -145,17 +151,19 @@ public final class FileCommandLog implements CommandLog {
         } catch (IOException e) {
             // The present segment continues, and recovery would skip it if a later one existed.
             var path = CommandSegment.path(directory, index + 1);
-            throw rolledBack(e, path + " can't be created", () -> DurableFiles.delete(path));
+            throw rolledBack(e, path + " can't be created", new CommandSegment(path, index + 1)::delete);
         }
-        channel.close();
-        channel = FileChannel.open(next.path(), StandardOpenOption.WRITE, StandardOpenOption.APPEND);
         segment = next;
+        close();
+        channels = channelsOf(next);
         prune(olderIndex);
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        for (var channel : channels) {
+            channel.close();
+        }
     }
 
     private void prune(long olderIndex) throws IOException {
@@ -166,9 +174,17 @@ public final class FileCommandLog implements CommandLog {
         }
         var segments = CommandSegment.list(directory);
         for (var unneeded : segments.subList(0, CommandSegment.firstNeeded(segments, olderIndex))) {
-            Files.delete(unneeded.path());
+            unneeded.delete();
         }
         DurableFiles.syncDirectory(directory);
         LOG.atDebug().addKeyValue("index", snapshot.index()).log("Wrote a metadata snapshot");
+    }
+
+    private static List<FileChannel> channelsOf(CommandSegment segment) throws IOException {
+        var opened = new ArrayList<FileChannel>();
+        for (var file : segment.files()) {
+            opened.add(FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND));
+        }
+        return opened;
     }
 }

@@ -21,8 +21,8 @@ import java.util.function.Function;
 
 /**
  * The only thread that changes the metadata. It takes all queued changes and decides each against the image that
- * results from the previous ones. {@link GroupCommit} makes them durable with one fsync and applies them. Every answer
- * waits for that fsync, even a rejection, because it may depend on an earlier change of the same batch.
+ * results from the previous ones. {@link GroupCommit} makes them durable together and applies them. Every answer waits
+ * for that, even a rejection, because it may depend on an earlier change of the same batch.
  */
 final class MetadataWorker {
 

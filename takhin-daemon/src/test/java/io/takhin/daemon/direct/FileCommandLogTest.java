@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -28,6 +29,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileCommandLogTest {
 
@@ -90,7 +93,7 @@ class FileCommandLogTest {
         var first = everyKind().subList(0, 2);
         try (var log = open()) {
             log.append(first);
-            Files.createSymbolicLink(CommandSegment.path(directory, 3), full);
+            Files.createSymbolicLink(Path.of(copy(CommandSegment.path(directory, 3)) + ".tmp"), full);
 
             // When
             var failure = assertThrows(IOException.class, () -> log.snapshot(2, image(first)));
@@ -141,6 +144,7 @@ class FileCommandLogTest {
             for (var tail : tails) {
                 Files.write(path, Arrays.copyOf(bytes, length));
                 Files.write(path, tail, StandardOpenOption.APPEND);
+                Files.write(copy(path), Arrays.copyOf(bytes, whole));
 
                 // When
                 try (var log = open()) {
@@ -177,30 +181,31 @@ class FileCommandLogTest {
     }
 
     @Test
-    void rejectsAnyChangedByteInTheMiddle() throws Exception {
+    void rejectsAnyByteThatIsChangedInBothFiles() throws Exception {
         // Given
         try (var log = open()) {
             log.append(everyKind().subList(0, 2));
             log.append(everyKind().subList(2, 4));
         }
         var path = only(".commands");
-        int middleEnd = (int) Files.size(path);
+
         try (var log = open()) {
             log.append(everyKind().subList(4, 6));
         }
         var good = Files.readAllBytes(path);
 
-        for (int at = 0; at < middleEnd; at++) {
+        for (int at = 0; at < good.length; at++) {
             var bad = good.clone();
             bad[at] ^= 0x10;
             Files.write(path, bad);
+            Files.write(copy(path), bad);
 
             // When
-            var failure = assertThrows(IOException.class, this::open, "byte " + at);
+            var failure = assertThrows(DamagedFileException.class, this::open, "byte " + at);
 
             // Then
             assertTrue(failure.getMessage().startsWith(path + " is damaged at byte "), failure.getMessage());
-            assertTrue(failure.getMessage().contains("restore"), failure.getMessage());
+
             assertEquals(good.length, Files.size(path), "nothing is cut");
         }
     }
@@ -238,6 +243,7 @@ class FileCommandLogTest {
         // Then
         assertEquals(2, all(".snapshot").size());
         assertEquals(2, all(".commands").size());
+        assertEquals(2, all(".copy").size());
         try (var log = open()) {
             assertEquals(10, log.snapshot().index());
             assertEquals(11, log.lastIndex());
@@ -312,6 +318,7 @@ class FileCommandLogTest {
         assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("lacks the commands 1 to 2"));
         for (var segment : all(".commands")) {
             Files.delete(segment);
+            Files.delete(copy(segment));
         }
         assertThrows(IOException.class, this::open);
     }
@@ -344,11 +351,63 @@ class FileCommandLogTest {
             log.snapshot(4, image(everyKind().subList(0, 4)));
         }
         Files.delete(all(".snapshot").getLast());
-        Files.delete(all(".commands").getFirst());
+        CommandSegment.list(directory).getFirst().delete();
 
         // Then
         assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("lacks the commands 3 to 4"));
-        Files.delete(all(".commands").getFirst());
+        CommandSegment.list(directory).getFirst().delete();
         assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("no command segments"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".commands", ".copy"})
+    void keepsAcknowledgedCommandsAfterAnyFaultOfOneFile(String suffix) throws Exception {
+        // Given
+        var commands = everyKind().subList(4, 6);
+        try (var log = open()) {
+            log.append(commands.subList(0, 1));
+            log.append(commands.subList(1, 2));
+        }
+        var path = only(suffix);
+        var good = Files.readAllBytes(path);
+
+        // When, then
+        for (int at = good.length - 1; at >= 0; at--) {
+            var flipped = good.clone();
+            flipped[at] ^= 0x10;
+            Files.write(path, flipped);
+            assertRepaired(commands);
+            Files.write(path, Arrays.copyOf(good, at));
+            assertRepaired(commands);
+        }
+        Files.delete(path);
+        assertRepaired(commands);
+    }
+
+    private void assertRepaired(List<MetadataCommand> commands) throws IOException {
+        try (var log = open()) {
+            assertEquals(commands, replay(log, 0));
+        }
+        assertEquals(-1, Files.mismatch(only(".commands"), only(".copy")));
+    }
+
+    @Test
+    void rejectsALongerFileOfAnotherLog(@TempDir Path elsewhere) throws Exception {
+        // Given
+        try (var log = open();
+                var other = FileCommandLog.open(elsewhere)) {
+            log.append(everyKind().subList(0, 1));
+            other.append(everyKind());
+        }
+
+        // When
+        Files.write(only(".commands"), Files.readAllBytes(CommandSegment.path(elsewhere, 1)));
+
+        // Then
+        assertThrows(DamagedFileException.class, this::open);
+    }
+
+    private static Path copy(Path segment) {
+        return Path.of(segment + ".copy");
     }
 }
