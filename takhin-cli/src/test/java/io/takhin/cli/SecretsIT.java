@@ -71,7 +71,7 @@ class SecretsIT {
 
         token=$(sed 's/.*\\.//' mine/token)
         login=$(grep -rhoE 'takhin_[0-9a-f]+\\.[A-Za-z0-9_-]+' home | head -n 1 | sed 's/.*\\.//')
-        key=$(grep -oE '[A-Za-z0-9+/]{65}' data/tls/node.json | sed -n '1s/^n//p')
+        key=$(grep -oE '[A-Za-z0-9+/]{65}' data/tls/identity.json | sed -n '1s/^n//p')
         unzip -q backup.zip -d backup
         for manifest in backup/*/manifests/*; do tail -c +6 $manifest | gzip -dc >>shown/manifests; done
         places="shown bundle backup /proc/$daemon/environ /proc/$daemon/cmdline"

@@ -11,22 +11,27 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A small record that only this node knows, such as its identity or its vote. No peer can repair it, so it is stored
  * twice, in the file and in {@code FILE.copy} (Alagappan et al., FAST 2018, §3.3). Each copy is JSON:
  *
- * <pre>{"crc32c":"of all bytes that follow","sequence":N,"content":{...}}</pre>
+ * <pre>{"crc32c":"of FILE and all bytes that follow","sequence":N,"content":{...}}</pre>
  *
  * <p>The intact copy with the higher sequence number counts. The copies are overwritten one after the other, so a crash
  * leaves one intact, and a write needs no free space unless the record grows. Callers must not write concurrently.
  *
+ * @param isOwn whether a record belongs here; a copy with another one counts as damaged, like that of a file with
+ *     another name. Null accepts all
  * @param <T> the record; unknown members are ignored when it is read
  */
-public record StateFile<T extends Record>(Path path, Class<T> type) {
+public record StateFile<T extends Record>(
+        Path path, Class<T> type, @Nullable Predicate<T> isOwn) {
 
     /** The suffix of the second copy. */
     public static final String COPY_SUFFIX = ".copy";
@@ -38,6 +43,11 @@ public record StateFile<T extends Record>(Path path, Class<T> type) {
 
     /** What one file holds; the sequence number is 0 if it is missing or damaged. */
     private record Copy(Path file, long sequence, String json) {}
+
+    /** A file whose record does not name its owner. */
+    public StateFile(Path path, Class<T> type) {
+        this(path, type, null);
+    }
 
     /** Whether there is a copy, intact or not. */
     public boolean exists() {
@@ -57,9 +67,12 @@ public record StateFile<T extends Record>(Path path, Class<T> type) {
         if (newest.sequence == 0) {
             throw new DamagedFileException(path, "and its copy are damaged");
         }
+        return Optional.of(parse(newest.json));
+    }
+
+    private T parse(String json) throws DamagedFileException {
         try {
-            return Optional.of(
-                    RecordJson.read(newest.json.getBytes(StandardCharsets.UTF_8), type, RecordJson.Unknown.IGNORE));
+            return RecordJson.read(json.getBytes(StandardCharsets.UTF_8), type, RecordJson.Unknown.IGNORE);
         } catch (JsonFormatException e) {
             var damaged = new DamagedFileException(path, "has unexpected content (" + e.getMessage() + ")");
             damaged.initCause(e);
@@ -110,17 +123,19 @@ public record StateFile<T extends Record>(Path path, Class<T> type) {
                 .toList();
     }
 
-    private static Copy load(Path file) throws IOException {
+    private Copy load(Path file) throws IOException {
         if (Files.isRegularFile(file) && Files.size(file) <= BYTES_MAX) {
             var found = FORMAT.matcher(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
-            if (found.matches() && found.group(1).equals(checksum(found.group(2)))) {
+            if (found.matches()
+                    && found.group(1).equals(checksum(found.group(2)))
+                    && (isOwn == null || isOwn.test(parse(found.group(4))))) {
                 return new Copy(file, Long.parseLong(found.group(3)), found.group(4));
             }
         }
         return new Copy(file, 0, "");
     }
 
-    private static void store(Path file, long sequence, String json) throws IOException {
+    private void store(Path file, long sequence, String json) throws IOException {
         var covered = "\"sequence\":" + sequence + ",\"content\":" + json + "}\n";
         var bytes = ("{\"crc32c\":\"" + checksum(covered) + "\"," + covered).getBytes(StandardCharsets.UTF_8);
         if (bytes.length > BYTES_MAX) {
@@ -138,9 +153,9 @@ public record StateFile<T extends Record>(Path path, Class<T> type) {
         }
     }
 
-    private static String checksum(String text) {
+    private String checksum(String text) {
         var crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        crc.update((path.getFileName() + text).getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 }

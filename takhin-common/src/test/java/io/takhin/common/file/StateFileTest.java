@@ -121,4 +121,20 @@ class StateFileTest {
         // Then
         assertEquals(Optional.empty(), file.read());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"vote", "vote.copy"})
+    void repairsACopyThatHasTheContentOfAnotherFile(String name) throws IOException {
+        // Given
+        var other = new StateFile<>(directory.resolve("other"), Vote.class);
+        for (int n = 0; n < 3; n++) {
+            other.write(OLD);
+        }
+
+        // When
+        var copy = Files.write(directory.resolve(name), Files.readAllBytes(other.path()));
+
+        // Then
+        assertRepaired(copy);
+    }
 }

@@ -18,13 +18,13 @@ import java.util.regex.Pattern;
 public final class DirectoryFormat {
 
     /** The only format that this build reads. Raise it with every change that has no migration and no feature level. */
-    static final int VERSION = 3;
+    static final int VERSION = 4;
 
     static final String FILE = "format.json";
 
     /** The files and directories that show that a node has used a directory. */
     private static final List<String> DATA = List.of(
-            "node.json", "meta", "logs", "raft", "restore.json", "removed.json", "tls/node.pem", "tls/node.json");
+            "node.json", "meta", "logs", "raft", "restore.json", "removed.json", "tls/node.pem", "tls/identity.json");
 
     /** The file as formats 1 and 2 had it, and as an operator writes it after both copies were lost. */
     private static final Pattern PLAIN = Pattern.compile("\\{\"version\":(\\d{1,9})}\\s*");

@@ -8,6 +8,8 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.backup.Backup;
 import io.takhin.daemon.cluster.apply.InitialSnapshots;
+import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.port.log.Isolation;
@@ -78,7 +80,8 @@ public final class RestoreRehearsal {
 
     /** Compares a restored directory with the restore point. */
     void compare(Path directory) throws IOException {
-        var image = InitialSnapshots.metadata(directory);
+        var node = NodeIdentity.of(directory).orElseThrow();
+        var image = InitialSnapshots.metadata(directory, new RaftGroupIds(node.clusterId(), node.dataGroups()));
         var wanted = point.metadata();
         var restored = Backup.metadataOf(image, wanted.topicDefaults());
         require(restored.topics().equals(wanted.topics()), "the topics differ");

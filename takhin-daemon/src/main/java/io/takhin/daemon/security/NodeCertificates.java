@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * The certificate of this node. It is renewed after two thirds of its validity; open connections keep the old one.
  *
  * <pre>
- * tls/node.json  private key, certificate and CA in PEM: one file, so that they always match
- * tls/required   present if the node uses TLS only
+ * tls/identity.json  private key, certificate and CA in PEM: one file, so that they always match
+ * tls/required       present if the node uses TLS only
  * </pre>
  */
 public final class NodeCertificates implements NodeTls {
@@ -39,7 +39,7 @@ public final class NodeCertificates implements NodeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
     /** The name of the file with the key and the certificates. */
-    public static final String IDENTITY = "node.json";
+    public static final String IDENTITY = "identity.json";
 
     /** The name of the marker of a node that uses TLS only. */
     public static final String REQUIRED = "required";

@@ -9,6 +9,7 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.raft.loss.LogMark;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -69,7 +70,8 @@ record AcknowledgedWrites(EmbeddedCluster cluster) {
 
     private LogMark mark(int id, String group) {
         try {
-            return LogMark.read(cluster.raftLog(id, group));
+            var log = cluster.raftLog(id, group);
+            return LogMark.read(log, RaftMeta.read(log).logId());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -39,7 +39,7 @@ class DirectoryResetTest {
     @Test
     void deletesTheCertificateOfANodeThatNeverJoined() throws IOException {
         // Given
-        create("tls/node.json", "tls/required", "access-enforced", "access-enforced.copy", "admin.sock");
+        create("tls/identity.json", "tls/required", "access-enforced", "access-enforced.copy", "admin.sock");
 
         // When
         boolean changed = DirectoryReset.reset(directory, false, false).changed();
@@ -52,7 +52,7 @@ class DirectoryResetTest {
     @Test
     void refusesANodeThatWasNotRemoved() throws IOException {
         // Given
-        create("tls/node.json", "node.json");
+        create("tls/identity.json", "node.json");
 
         // When
         var refused = assertThrows(TakhinException.class, () -> DirectoryReset.reset(directory, false, false));
@@ -80,7 +80,7 @@ class DirectoryResetTest {
     @Test
     void deletesTheCertificateOfARemovedNode() throws IOException {
         // Given
-        create("tls/node.json", "node.json", "raft/meta/log", "removed.json");
+        create("tls/identity.json", "node.json", "raft/meta/log", "removed.json");
 
         // When
         boolean changed = DirectoryReset.reset(directory, false, false).changed();

@@ -39,7 +39,6 @@ import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.file.OfflineLog;
-import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.testing.SmallDisks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,10 +100,14 @@ class DirectoryRestoreTest {
         var restored = restore(stored().get());
 
         // Then
-        var group = new RaftGroupIds(restored.clusterId(), NODE.dataGroups()).data(0);
-        var snapshot = new SnapshotDirectory(directory.resolve("snapshots").resolve(RaftGroupIds.METADATA)).newest();
+        var ids = new RaftGroupIds(restored.clusterId(), NODE.dataGroups());
+        var group = ids.data(0);
+        var snapshot = NodeSnapshots.of(directory, RaftGroupIds.METADATA).newest();
         assertTrue(MetadataGroup.imageOf(snapshot.orElseThrow().body()).nextProducerId() >= 100_000_000);
-        assertTrue(OfflineLog.read(NodeVolumes.raft(directory).resolve(group.toString()), LogPosition.START)
+        assertTrue(OfflineLog.read(
+                                NodeVolumes.raft(directory).resolve(group.toString()),
+                                ids.logId(group, NODE.id()),
+                                LogPosition.START)
                         .term()
                 >= 10_000);
     }
@@ -357,7 +360,7 @@ class DirectoryRestoreTest {
 
     private DataGroupImage image(String group) {
         try {
-            var snapshots = new SnapshotDirectory(directory.resolve("snapshots").resolve(group));
+            var snapshots = NodeSnapshots.of(directory, group);
             return DataGroup.imageOf(snapshots.newest().orElseThrow().body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -15,7 +15,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMark;
-import io.takhin.raft.snapshot.SnapshotDirectory;
+import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -148,7 +148,7 @@ class LostRaftEntriesIT {
 
         // Then
         for (var group : GROUPS) {
-            assertTrue(new SnapshotDirectory(snapshots.resolve(group)).newest().isPresent(), group);
+            assertTrue(NodeSnapshots.of(cluster.data(1), group).newest().isPresent(), group);
         }
     }
 
@@ -229,8 +229,9 @@ class LostRaftEntriesIT {
         for (int id : cluster.ids()) {
             for (var group : GROUPS) {
                 tearNextWrite(openSegment(id, group));
+                var log = cluster.raftLog(id, group);
                 new LogMark(LogMark.UNKNOWN_BOOT, LogPosition.START, LogPosition.START, 0)
-                        .write(cluster.raftLog(id, group));
+                        .write(log, RaftMeta.read(log).logId());
             }
         }
 

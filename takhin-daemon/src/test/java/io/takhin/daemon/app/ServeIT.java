@@ -374,7 +374,8 @@ class ServeIT {
                     "1@127.0.0.1:7001,2@127.0.0.1:7002");
             var unusable = ServeProcess.runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
             var fourth = directory.resolve("fourth");
-            Files.writeString(Files.createDirectories(fourth.resolve("tls")).resolve("node.json"), "no certificate");
+            Files.writeString(
+                    Files.createDirectories(fourth.resolve("tls")).resolve("identity.json"), "no certificate");
             DirectoryFormat.mark(fourth);
             var damaged = ServeProcess.runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 

@@ -77,14 +77,11 @@ class StartAfterKillIT {
             // Given
             cluster.startVoters(1);
             cluster.terminate(1);
-            var snapshots = cluster.data(1).resolve("snapshots").resolve("metadata");
-            for (var name : names(snapshots)) {
-                var file = snapshots.resolve(name);
-                var before = Snapshot.read(Files.readAllBytes(file));
-                var body = new String(before.body(), StandardCharsets.UTF_8);
-                var raised = body.replaceFirst("\"featureLevel\":\\d+", "\"featureLevel\":99");
-                Files.write(file, new Snapshot(before.at(), raised.getBytes(StandardCharsets.UTF_8)).toBytes());
-            }
+            var snapshots = NodeSnapshots.of(cluster.data(1), "metadata");
+            var before = snapshots.newest().orElseThrow();
+            var body = new String(before.body(), StandardCharsets.UTF_8);
+            var raised = body.replaceFirst("\"featureLevel\":\\d+", "\"featureLevel\":99");
+            snapshots.write(new Snapshot(before.at(), raised.getBytes(StandardCharsets.UTF_8)));
 
             // When
             cluster.start(1);

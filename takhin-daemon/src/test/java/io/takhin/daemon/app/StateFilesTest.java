@@ -57,7 +57,7 @@ class StateFilesTest {
         "peers.json,damaged",
         "groups.json,damaged",
         "removed.json,damaged",
-        "tls/node.json,damaged",
+        "tls/identity.json,damaged",
         "node.json,missing",
         "groups.json,missing"
     })
@@ -122,7 +122,7 @@ class StateFilesTest {
                 "logs-volume",
                 "access-enforced",
                 "oidc-keys.json",
-                "tls/node.json",
+                "tls/identity.json",
                 "tls/required"
             })
     void restoresADeletedFile(String name) throws IOException {

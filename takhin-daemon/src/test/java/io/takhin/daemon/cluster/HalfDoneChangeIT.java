@@ -105,7 +105,7 @@ class HalfDoneChangeIT {
             var ids = new RaftGroupIds(RaftFixture.CLUSTER_ID, 1);
             var raft = one.directory(1).resolve("raft");
             Files.createDirectories(raft.resolve(ids.data(5).toString()).resolve("current"));
-            RaftGroupSeed.create(raft, raft.resolve("first"), ids.data(6), List.of());
+            RaftGroupSeed.create(raft, raft.resolve("first"), ids.data(6), ids.logId(ids.data(6), 1), List.of());
 
             // When
             one.startNode(1);

@@ -1,6 +1,6 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.raft.snapshot.SnapshotDirectory;
+import io.takhin.daemon.app.NodeSnapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ final class NodeStates {
             for (var group : groups.toList()) {
                 var name = String.valueOf(group.getFileName());
                 if (name.startsWith("data-")) {
-                    new SnapshotDirectory(group)
+                    NodeSnapshots.of(node, name)
                             .newest()
                             .ifPresent(newest -> bodies.put(name, new String(newest.body(), StandardCharsets.UTF_8)));
                 }

@@ -118,7 +118,7 @@ class NodeCertificatesTest {
 
         // When
         moved.renew(ca, new NodeName("c1", 1));
-        var text = Files.readString(directory.resolve("c11" + ca.hashCode()).resolve("tls/node.json"))
+        var text = Files.readString(directory.resolve("c11" + ca.hashCode()).resolve("tls/identity.json"))
                 .replace("\\n", "\n");
 
         // Then
@@ -198,9 +198,9 @@ class NodeCertificatesTest {
     void rejectsADamagedFileAndNamesIt() throws Exception {
         // Given
         node(1, "c1", ca);
-        var file = directory.resolve("c11" + ca.hashCode()).resolve("tls/node.json");
+        var file = directory.resolve("c11" + ca.hashCode()).resolve("tls/identity.json");
         Files.writeString(file, "garbage");
-        Files.delete(file.resolveSibling("node.json.copy"));
+        Files.delete(file.resolveSibling("identity.json.copy"));
 
         // When
         var refused = assertThrows(IOException.class, () -> open("c11" + ca.hashCode()));

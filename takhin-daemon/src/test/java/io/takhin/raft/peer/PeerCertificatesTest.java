@@ -131,7 +131,8 @@ class PeerCertificatesTest {
     void refusesAForgedCertificateOfAClientThatTrustsTheCluster() throws Exception {
         // Given
         certificate("forged", ClusterCa.create(CLUSTER, Instant.now()), CLUSTER, 2);
-        var pem = Files.readString(directory.resolve("forged/tls/node.json")).replace("\\n", "\n");
+        var pem =
+                Files.readString(directory.resolve("forged/tls/identity.json")).replace("\\n", "\n");
         var forged = new TlsIdentity(Pem.key(pem), Pem.certificates(pem), Pem.certificates(ca.certificate()));
         var attacker = NodeCertificates.own(directory.resolve("attacker"), () -> forged);
 

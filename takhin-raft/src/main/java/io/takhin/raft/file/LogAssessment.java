@@ -36,7 +36,7 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         }
         segments.sort(Comparator.comparingLong(SegmentScan::first)
                 .thenComparingLong(segment -> -segment.last().index()));
-        return new LogAssessment(segments, snapshot, LogMark.read(current));
+        return new LogAssessment(segments, snapshot, LogMark.read(current, logId));
     }
 
     /** The files whose usable entries continue the snapshot without a gap. */

@@ -57,18 +57,19 @@ public final class OfflineLog {
      * Reads a group's log as a start would, without changing it.
      *
      * @param directory the group's directory
+     * @param logId see {@link RaftMeta#logId}
      * @param snapshot the last entry of its newest snapshot, or {@link LogPosition#START}
      */
-    public static OfflineLog read(Path directory, LogPosition snapshot) throws IOException {
+    public static OfflineLog read(Path directory, int logId, LogPosition snapshot) throws IOException {
         var current = directory.resolve("current");
-        return new OfflineLog(current, RaftMeta.read(current), snapshot);
+        return new OfflineLog(current, RaftMeta.read(current, logId), snapshot);
     }
 
     /** Creates an empty log that continues a snapshot, in a new directory. */
-    public static OfflineLog create(Path directory, LogPosition snapshot) throws IOException {
+    public static OfflineLog create(Path directory, int logId, LogPosition snapshot) throws IOException {
         var current = directory.resolve("current");
         DurableFiles.createDirectories(current);
-        return new OfflineLog(current, RaftMeta.of(String.valueOf(directory.getFileName())), snapshot);
+        return new OfflineLog(current, RaftMeta.of(logId), snapshot);
     }
 
     private void note(LogEntryProto entry) {
@@ -151,7 +152,7 @@ public final class OfflineLog {
         }
         RaftLogRecovery.reduce(files, current, true);
         // A log must never be of a later term than the stored one.
-        RaftMeta.file(current).write(meta.withVote(newTerm, ""));
+        meta.withVote(newTerm, "").write(current);
         RaftFiles.writeOpenSegment(current, meta.logId(), entries);
         RaftFiles.writeState(
                 current,

@@ -87,8 +87,8 @@ public final class RaftFiles {
      * Writes the term and the configuration of a log that ends at {@code last} and is not in doubt. There is no vote.
      */
     static void writeState(Path current, RaftMeta meta, LogPosition last) throws IOException {
-        RaftMeta.file(current).write(meta.withVote(last.term(), ""));
-        new LogMark(LogMark.CLOSED, last, LogPosition.START, 0).write(current);
+        meta.withVote(last.term(), "").write(current);
+        new LogMark(LogMark.CLOSED, last, LogPosition.START, 0).write(current, meta.logId());
     }
 
     /** Writes a new open segment with these entries. */

@@ -39,14 +39,16 @@ public final class RaftGroupSeed {
      *
      * @param groups the server's directory
      * @param partial a directory for incomplete logs, on the same file system
+     * @param logId see {@link RaftMeta#logId}
      * @param peers the group's initial voters, in the same order on each; empty on a node that was added later
      */
-    public static void create(Path groups, Path partial, UUID id, List<RaftMember> peers) throws IOException {
-        create(groups, partial, id, peers, TERM);
+    public static void create(Path groups, Path partial, UUID id, int logId, List<RaftMember> peers)
+            throws IOException {
+        create(groups, partial, id, logId, peers, TERM);
     }
 
     /** The same for a group that begins in another term, at least 1. */
-    public static void create(Path groups, Path partial, UUID id, List<RaftMember> peers, long term)
+    public static void create(Path groups, Path partial, UUID id, int logId, List<RaftMember> peers, long term)
             throws IOException {
         var directory = groups.resolve(id.toString());
         if (Files.exists(directory)) {
@@ -55,7 +57,7 @@ public final class RaftGroupSeed {
         FileUtils.deleteFully(partial);
         var current = partial.resolve(CURRENT);
         DurableFiles.createDirectories(current);
-        var meta = RaftMeta.of(id.toString());
+        var meta = RaftMeta.of(logId);
         if (peers.isEmpty()) {
             RaftFiles.writeState(current, meta, LogPosition.START);
         } else {

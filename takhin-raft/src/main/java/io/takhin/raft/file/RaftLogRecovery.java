@@ -29,15 +29,16 @@ public final class RaftLogRecovery {
      * Recovers a log that no server has open, and returns the damage that it found, for users. Reads the whole log.
      *
      * @param current the directory of the log
+     * @param logId see {@link RaftMeta#logId}
      * @param snapshot the last entry of the newest intact snapshot, or {@link LogPosition#START}
      * @param snapshots the directory of the snapshots, for messages
      * @param alone whether this is the only node of its cluster
      * @throws DamagedFileException if the vote is lost, or the only node has lost its snapshot; nothing is changed
      */
-    public static Optional<String> run(Path current, LogPosition snapshot, Path snapshots, boolean alone)
+    public static Optional<String> run(Path current, int logId, LogPosition snapshot, Path snapshots, boolean alone)
             throws IOException {
-        var file = RaftMeta.file(current);
-        var meta = RaftMeta.read(current);
+        var file = RaftMeta.file(current, logId);
+        var meta = RaftMeta.read(current, logId);
         var log = LogAssessment.read(current, meta.logId(), snapshot, _ -> {});
         if (log.reached().term() > meta.term()) {
             throw new DamagedFileException(file.path(), "is older than the node's entries, so a vote may be lost");

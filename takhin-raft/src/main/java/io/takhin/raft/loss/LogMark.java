@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * a power loss. Big-endian:
  *
  * <pre>
- * u32 "TKE1" | i64 boot | i64 term, index of synced | i64 term, index of committed | i64 led term | u32 CRC-32C
+ * u32 "TKE1" | i64 boot | i64 term, index of synced | i64 term, index of committed | i64 led term | u32 CRC-32C ^ log id
  * </pre>
  *
  * @param boot the run of the operating system whose page cache has the newest version, or {@link #CLOSED}
@@ -45,14 +45,14 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
         return current.resolve("raft-end");
     }
 
-    /** Reads the file in the directory of a log; {@link #NONE} unless it is intact. */
-    public static LogMark read(Path current) throws IOException {
+    /** Reads the file in the directory of a log; {@link #NONE} unless it is intact and belongs to that log. */
+    public static LogMark read(Path current, int logId) throws IOException {
         var file = file(current);
         if (!Files.isRegularFile(file) || Files.size(file) != BYTES) {
             return NONE;
         }
         var in = ByteBuffer.wrap(Files.readAllBytes(file));
-        if (in.getInt() != MAGIC || in.getInt(COVERED_BYTES) != checksum(in.array())) {
+        if (in.getInt() != MAGIC || in.getInt(COVERED_BYTES) != checksum(in.array(), logId)) {
             return NONE;
         }
         return new LogMark(
@@ -63,8 +63,8 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
     }
 
     /** Replaces the file of a log that is not open; durable on return. */
-    public void write(Path current) throws IOException {
-        DurableFiles.replace(file(current), toBytes());
+    public void write(Path current, int logId) throws IOException {
+        DurableFiles.replace(file(current), toBytes(logId));
     }
 
     /** Whether no entry after {@link #synced} has been acknowledged. */
@@ -76,7 +76,7 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
         return new LogMark(newBoot, last, committed, ledTerm);
     }
 
-    byte[] toBytes() {
+    byte[] toBytes(int logId) {
         var out = ByteBuffer.allocate(BYTES)
                 .putInt(MAGIC)
                 .putLong(boot)
@@ -85,13 +85,13 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
                 .putLong(committed.term())
                 .putLong(committed.index())
                 .putLong(ledTerm);
-        return out.putInt(checksum(out.array())).array();
+        return out.putInt(checksum(out.array(), logId)).array();
     }
 
-    private static int checksum(byte[] bytes) {
+    private static int checksum(byte[] bytes, int logId) {
         var crc = new CRC32C();
         crc.update(bytes, 0, COVERED_BYTES);
-        return (int) crc.getValue();
+        return (int) crc.getValue() ^ logId;
     }
 
     /** The variant bits of a UUID keep it apart from the constants. */

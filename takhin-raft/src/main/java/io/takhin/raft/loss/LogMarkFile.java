@@ -10,15 +10,17 @@ import org.jspecify.annotations.Nullable;
 public final class LogMarkFile {
 
     private final Path file;
+    private final int logId;
     private volatile LogMark mark;
 
     /** Not a channel, which an interrupt would close. Null unless the log is open. */
     private @Nullable RandomAccessFile out;
 
     /** Reads the mark in the directory of a log. */
-    public LogMarkFile(Path current) throws IOException {
+    public LogMarkFile(Path current, int logId) throws IOException {
         this.file = LogMark.file(current);
-        this.mark = LogMark.read(current);
+        this.logId = logId;
+        this.mark = LogMark.read(current, logId);
     }
 
     /** The newest mark. */
@@ -29,7 +31,7 @@ public final class LogMarkFile {
     /** Continues with a log that is synced up to its last entry; durable on return. */
     public synchronized void open(LogPosition last) throws IOException {
         out = new RandomAccessFile(file.toFile(), "rw");
-        out.setLength(mark.toBytes().length);
+        out.setLength(mark.toBytes(logId).length);
         write(mark.at(LogMark.THIS_BOOT, last), true);
     }
 
@@ -64,7 +66,7 @@ public final class LogMarkFile {
     private void write(LogMark next, boolean sync) throws IOException {
         if (out != null) {
             out.seek(0);
-            out.write(next.toBytes());
+            out.write(next.toBytes(logId));
             if (sync) {
                 out.getFD().sync();
             }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param doubt null if the log has everything that the replica has acknowledged
  * @param snapshotIndex the index of a snapshot that was on disk, -1 for none. Its loss matters even with a complete
  *     log, which lacks the records that were taken over from another Raft group
- * @param logId 24 bits that tell the files of this log from those of other Raft groups; they outlast a forced recovery
+ * @param logId 24 bits that tell the files of this log from those of other Raft groups, nodes and clusters; they
+ *     outlast a forced recovery
  */
 public record RaftMeta(
         long term,
@@ -27,27 +28,51 @@ public record RaftMeta(
         long snapshotIndex,
         int logId) {
 
+    /** The highest log id; all its bits are set. */
+    public static final int LOG_ID_MAX = 0xFF_FFFF;
+
     /** The state of a log without an id. */
     public static final RaftMeta EMPTY = new RaftMeta(0, "", "", null, -1, 0);
 
-    /** The state of a new replica of the Raft group with this name. */
-    public static RaftMeta of(String group) {
-        return new RaftMeta(0, "", "", null, -1, group.hashCode() & 0xFF_FFFF);
+    private static final String FILE = "raft-meta";
+
+    /** The state of a new replica. */
+    public static RaftMeta of(int logId) {
+        return new RaftMeta(0, "", "", null, -1, logId);
     }
 
-    /** The file in the directory of a log. */
-    public static StateFile<RaftMeta> file(Path current) {
-        return new StateFile<>(current.resolve("raft-meta"), RaftMeta.class);
+    /** The file in the directory of a log. A copy from another log counts as damaged. */
+    public static StateFile<RaftMeta> file(Path current, int logId) {
+        return new StateFile<>(current.resolve(FILE), RaftMeta.class, meta -> meta.logId == logId);
     }
 
     /**
-     * Reads the file in the directory of a log.
+     * Reads the file of a log that is new or has been recovered, so that it has no copy from another log.
      *
      * @throws DamagedFileException if no copy of it is intact
      */
     public static RaftMeta read(Path current) throws IOException {
-        var file = file(current);
+        var file = new StateFile<>(current.resolve(FILE), RaftMeta.class);
         return file.read().orElseThrow(() -> new DamagedFileException(file.path(), "and its copy are missing"));
+    }
+
+    /**
+     * Reads the file of the log with this id.
+     *
+     * @throws DamagedFileException if no copy of it is intact and belongs to that log
+     */
+    public static RaftMeta read(Path current, int logId) throws IOException {
+        var newest = read(current);
+        try {
+            return newest.logId == logId ? newest : file(current, logId).read().orElseThrow();
+        } catch (DamagedFileException _) {
+            throw new DamagedFileException(current.resolve(FILE), "belongs to another Raft group, node or cluster");
+        }
+    }
+
+    /** Replaces the file in the directory of a log; durable on return. */
+    public void write(Path current) throws IOException {
+        file(current, logId).write(this);
     }
 
     /** A copy with another term and vote. */

@@ -34,6 +34,11 @@ public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
 
     /** Serializes the snapshot. */
     public byte[] toBytes() {
+        return toBytes(0);
+    }
+
+    /** Serializes the snapshot for a file, whose checksum is XORed with the id of its Raft group. */
+    byte[] toBytes(int groupId) {
         int size = Integer.BYTES + terms.size() * 2 * Long.BYTES + body.length;
         var bytes = ByteBuffer.allocate(HEADER_BYTES + size)
                 .putInt(MAGIC)
@@ -44,7 +49,7 @@ public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
                 .putInt(terms.size());
         terms.forEach(start -> bytes.putLong(start.term()).putLong(start.index()));
         bytes.put(body);
-        return bytes.putInt(4, crc(bytes.array())).array();
+        return bytes.putInt(4, crc(bytes.array()) ^ groupId).array();
     }
 
     /**
@@ -53,9 +58,13 @@ public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
      * @throws IOException if the bytes are damaged or not a snapshot
      */
     public static Snapshot read(byte[] bytes) throws IOException {
+        return read(bytes, 0);
+    }
+
+    static Snapshot read(byte[] bytes, int groupId) throws IOException {
         var in = ByteBuffer.wrap(bytes);
-        if (bytes.length < HEADER_BYTES || in.getInt() != MAGIC || in.getInt() != crc(bytes)) {
-            throw new IOException("not a snapshot, or damaged");
+        if (bytes.length < HEADER_BYTES || in.getInt() != MAGIC || in.getInt() != (crc(bytes) ^ groupId)) {
+            throw new IOException("not a snapshot of this Raft group, or damaged");
         }
         var at = new LogPosition(in.getLong(), in.getLong());
         int count = in.getInt() == in.remaining() && in.remaining() >= Integer.BYTES ? in.getInt() : -1;

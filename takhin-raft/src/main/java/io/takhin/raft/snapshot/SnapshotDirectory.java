@@ -33,10 +33,16 @@ public final class SnapshotDirectory implements SnapshotStore {
     private static final int FILES = 3;
 
     private final Path directory;
+    private final int groupId;
 
-    /** Uses a directory, which may not exist yet. */
-    public SnapshotDirectory(Path directory) {
+    /**
+     * Uses a directory, which may not exist yet.
+     *
+     * @param groupId tells its files from those of other Raft groups and clusters, which count as damaged
+     */
+    public SnapshotDirectory(Path directory, int groupId) {
         this.directory = directory;
+        this.groupId = groupId;
     }
 
     @Override
@@ -44,7 +50,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         for (var file : files()) {
             var bytes = Files.readAllBytes(file);
             try {
-                var snapshot = Snapshot.read(bytes);
+                var snapshot = Snapshot.read(bytes, groupId);
                 if (snapshot.at().index() != index(file)) {
                     throw new IOException("it has the content of another snapshot");
                 }
@@ -62,7 +68,7 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public void write(Snapshot snapshot) throws IOException {
         DurableFiles.createDirectories(directory);
-        var bytes = snapshot.toBytes();
+        var bytes = snapshot.toBytes(groupId);
         write(file(snapshot.at()), bytes);
         write(copy(snapshot.at()), bytes);
     }
@@ -70,7 +76,7 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public Optional<Path> repair(Snapshot snapshot) throws IOException {
         DurableFiles.createDirectories(directory);
-        var bytes = snapshot.toBytes();
+        var bytes = snapshot.toBytes(groupId);
         Optional<Path> damaged = Optional.empty();
         for (var file : List.of(file(snapshot.at()), copy(snapshot.at()))) {
 

@@ -36,7 +36,7 @@ class ApplyAheadTest {
                         default -> null;
                     };
                 });
-        var snapshotter = new Snapshotter("test", new SnapshotDirectory(directory), Runnable::run, () -> {});
+        var snapshotter = new Snapshotter("test", new SnapshotDirectory(directory, 0), Runnable::run, () -> {});
         var state = new AppliedState(machine, snapshotter, new AppliedState.Limits(1, 1), () -> 0);
         assertThrows(IOException.class, () -> state.install(query -> query, _ -> {}));
 
@@ -58,7 +58,7 @@ class ApplyAheadTest {
                             ? new Snapshot(new LogPosition(1, 9), new byte[0])
                             : new byte[0];
                 });
-        var snapshotter = new Snapshotter("test", new SnapshotDirectory(directory), Runnable::run, () -> {});
+        var snapshotter = new Snapshotter("test", new SnapshotDirectory(directory, 0), Runnable::run, () -> {});
         var state = new AppliedState(machine, snapshotter, new AppliedState.Limits(1, 1000), () -> 0);
         var history = new AppliedHistory(state, snapshotter, new EmptyLog(), List.of());
         state.applyAhead(history, -1);

@@ -23,7 +23,7 @@ class RaftGroupStateMachineTest {
     @Test
     void aCopyThatCannotStartIsReportedAsFailedSoThatTheLeaderNotifiesAgain() {
         // Given
-        var snapshotter = new Snapshotter("test", new SnapshotDirectory(Path.of("none")), Runnable::run, () -> {});
+        var snapshotter = new Snapshotter("test", new SnapshotDirectory(Path.of("none"), 0), Runnable::run, () -> {});
         var states = new RaftGroupStateMachine(
                 UUID.randomUUID(),
                 new RaftGroupStateMachine.Parts(

@@ -24,36 +24,38 @@ class OfflineLogTest {
     @Test
     void theLastCommandIsNotAConfigurationThatFollowsIt() throws IOException {
         // Given
-        OfflineLog.create(directory, NO_SNAPSHOT).force(VOTER, List.of(ByteBuffer.allocate(1)));
-        OfflineLog.read(directory, NO_SNAPSHOT).force(VOTER, List.of());
+        OfflineLog.create(directory, 1, NO_SNAPSHOT).force(VOTER, List.of(ByteBuffer.allocate(1)));
+        OfflineLog.read(directory, 1, NO_SNAPSHOT).force(VOTER, List.of());
         var end = new LogPosition(20_000, 2);
         var beyond = new LogPosition(20_001, 9);
 
         // When
-        var log = OfflineLog.read(directory, NO_SNAPSHOT);
+        var log = OfflineLog.read(directory, 1, NO_SNAPSHOT);
 
         // Then
         assertEquals(end, log.end());
         assertEquals(new LogPosition(10_000, 1), log.lastCommand());
-        assertEquals(new LogPosition(10_000, 1), OfflineLog.read(directory, end).lastCommand());
-        assertEquals(beyond, OfflineLog.read(directory, beyond).lastCommand());
+        assertEquals(
+                new LogPosition(10_000, 1), OfflineLog.read(directory, 1, end).lastCommand());
+        assertEquals(beyond, OfflineLog.read(directory, 1, beyond).lastCommand());
     }
 
     @Test
     void withoutCommandsInTheLogTheSnapshotCounts() throws IOException {
         // Given
         var snapshot = new LogPosition(3, 7);
-        OfflineLog.create(directory, snapshot).force(VOTER, List.of());
+        OfflineLog.create(directory, 1, snapshot).force(VOTER, List.of());
 
         // When, then
-        assertEquals(snapshot, OfflineLog.read(directory, snapshot).lastCommand());
+        assertEquals(snapshot, OfflineLog.read(directory, 1, snapshot).lastCommand());
     }
 
     @Test
     void aFileOfAnotherRaftGroupIsDamage() throws IOException {
         // Given
         for (var group : List.of("a", "b")) {
-            OfflineLog.create(directory.resolve(group), NO_SNAPSHOT).force(VOTER, List.of());
+            OfflineLog.create(directory.resolve(group), group.charAt(0), NO_SNAPSHOT)
+                    .force(VOTER, List.of());
         }
 
         // When
@@ -62,11 +64,11 @@ class OfflineLogTest {
                 Files.readAllBytes(directory.resolve("b/current/log_inprogress_0")));
 
         // Then
-        var log = OfflineLog.read(directory.resolve("a"), NO_SNAPSHOT);
+        var log = OfflineLog.read(directory.resolve("a"), 'a', NO_SNAPSHOT);
         assertEquals(LogPosition.START, log.end());
         assertEquals(0, log.doubt().orElseThrow().atLeast().index());
         assertEquals(
                 Optional.empty(),
-                OfflineLog.read(directory.resolve("b"), NO_SNAPSHOT).doubt());
+                OfflineLog.read(directory.resolve("b"), 'b', NO_SNAPSHOT).doubt());
     }
 }

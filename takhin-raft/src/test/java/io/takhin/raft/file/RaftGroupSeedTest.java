@@ -65,7 +65,7 @@ class RaftGroupSeedTest {
         Files.createDirectories(group);
 
         // When
-        RaftGroupSeed.create(directory.resolve("one"), directory.resolve("partial"), GROUP, PEERS);
+        RaftGroupSeed.create(directory.resolve("one"), directory.resolve("partial"), GROUP, 1, PEERS);
 
         // Then
         try (var files = Files.list(group)) {
@@ -89,7 +89,7 @@ class RaftGroupSeedTest {
 
     private Path planted(String node) throws IOException {
         var groups = Files.createDirectories(directory.resolve(node));
-        RaftGroupSeed.create(groups, directory.resolve("partial"), GROUP, PEERS);
+        RaftGroupSeed.create(groups, directory.resolve("partial"), GROUP, 1, PEERS);
         return groups.resolve(GROUP.toString());
     }
 

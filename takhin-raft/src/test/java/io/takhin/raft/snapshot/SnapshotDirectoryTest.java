@@ -29,7 +29,7 @@ class SnapshotDirectoryTest {
         try (var disks = new SmallDisks()) {
             assumeTrue(disks.mount(directory, 4), "a disk of its own needs a user who may mount one");
             // Given
-            var snapshots = new SnapshotDirectory(directory.resolve("data-0"));
+            var snapshots = new SnapshotDirectory(directory.resolve("data-0"), 0);
             for (int index = 1; index <= 3; index++) {
                 snapshots.write(snapshot(index, BYTES));
             }

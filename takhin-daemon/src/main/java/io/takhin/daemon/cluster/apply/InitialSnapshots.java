@@ -10,7 +10,6 @@ import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.snapshot.Snapshot;
-import io.takhin.raft.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -58,22 +57,18 @@ public final class InitialSnapshots {
                                 log.startOffset(), log.endOffset(), producers.getOrDefault(partition, Producers.NONE)));
             }
             var body = RecordJson.toBytes(DataSnapshot.of(image, Set.of()));
-            write(directory, ids.name(id), new Snapshot(at, body));
+            ids.snapshots(directory, ids.name(id)).write(new Snapshot(at, body));
         }
         var content = MetadataGroup.Content.of(metadata);
-        write(directory, ids.name(ids.metadata()), new Snapshot(at, RecordJson.toBytes(content)));
+        ids.snapshots(directory, RaftGroupIds.METADATA).write(new Snapshot(at, RecordJson.toBytes(content)));
     }
 
     /** Reads the metadata that {@link #write} has written. */
-    public static MetadataImage metadata(Path directory) throws IOException {
-        var snapshots = new SnapshotDirectory(directory.resolve("snapshots").resolve(RaftGroupIds.METADATA));
+    public static MetadataImage metadata(Path directory, RaftGroupIds ids) throws IOException {
+        var snapshots = ids.snapshots(directory, RaftGroupIds.METADATA);
         return MetadataGroup.imageOf(snapshots
                 .newest()
                 .orElseThrow(() -> new IOException(directory + " has no metadata"))
                 .body());
-    }
-
-    private static void write(Path directory, String name, Snapshot snapshot) throws IOException {
-        new SnapshotDirectory(directory.resolve("snapshots").resolve(name)).write(snapshot);
     }
 }

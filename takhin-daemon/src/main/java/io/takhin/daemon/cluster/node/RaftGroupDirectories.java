@@ -13,7 +13,6 @@ import io.takhin.raft.file.RaftFiles;
 import io.takhin.raft.file.RaftGroupSeed;
 import io.takhin.raft.file.RaftLogRecovery;
 import io.takhin.raft.snapshot.Snapshot;
-import io.takhin.raft.snapshot.SnapshotDirectory;
 import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +34,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
         Files.createDirectories(directory());
         if (!isFormed()) {
             for (var id : ids.all().toList()) {
-                RaftGroupSeed.create(directory(), directory().resolve("first"), id, voters);
+                RaftGroupSeed.create(directory(), directory().resolve("first"), id, logId(id), voters);
             }
         }
     }
@@ -46,7 +45,8 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
         var voters = seed.voters().stream()
                 .map(voter -> new RaftMember(voter.id(), voter.raft()))
                 .toList();
-        RaftGroupSeed.create(directory(), directory().resolve("first"), ids.data(number), voters, seed.term());
+        var id = ids.data(number);
+        RaftGroupSeed.create(directory(), directory().resolve("first"), id, logId(id), voters, seed.term());
     }
 
     @Override
@@ -90,6 +90,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
         var snapshots = snapshotDirectory(ids.name(group));
         return RaftLogRecovery.run(
                 RaftFiles.log(directory(), group),
+                logId(group),
                 snapshot.map(Snapshot::at).orElse(LogPosition.START),
                 snapshots,
                 NodeFiles.isOnlyNode(options.directory()));
@@ -112,7 +113,11 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
 
     @Override
     public SnapshotStore snapshots(UUID group) {
-        return new SnapshotDirectory(snapshotDirectory(ids.name(group)));
+        return ids.snapshots(options.directory(), ids.name(group));
+    }
+
+    private int logId(UUID group) {
+        return ids.logId(group, options.nodeId());
     }
 
     private Path snapshotDirectory(String group) {

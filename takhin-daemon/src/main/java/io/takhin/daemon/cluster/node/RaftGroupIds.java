@@ -1,6 +1,9 @@
 package io.takhin.daemon.cluster.node;
 
+import io.takhin.raft.loss.RaftMeta;
+import io.takhin.raft.snapshot.SnapshotDirectory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -101,6 +104,21 @@ public final class RaftGroupIds {
     /** The inverse of {@link #dataName}; -1 for any other name. */
     public static int dataNumber(String name) {
         return DATA_NAME.matcher(name).matches() ? Integer.parseInt(name.substring(name.indexOf('-') + 1)) : -1;
+    }
+
+    /** The id in the files of a node's Raft log. Unlike the id of the Raft group, it outlasts a forced recovery. */
+    public int logId(UUID group, int nodeId) {
+        return fileId(name(group) + "/" + nodeId) & RaftMeta.LOG_ID_MAX;
+    }
+
+    /** The snapshots of the Raft group with this name in a data directory. They outlast a forced recovery. */
+    public SnapshotDirectory snapshots(Path data, String name) {
+        return new SnapshotDirectory(data.resolve("snapshots").resolve(name), fileId(name));
+    }
+
+    private int fileId(String name) {
+        return (int) UUID.nameUUIDFromBytes((clusterId + "/" + name).getBytes(StandardCharsets.UTF_8))
+                .getLeastSignificantBits();
     }
 
     private UUID derive(String name) {

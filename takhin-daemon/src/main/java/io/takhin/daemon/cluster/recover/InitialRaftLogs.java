@@ -32,7 +32,7 @@ public final class InitialRaftLogs {
             throws IOException {
         var at = new LogPosition(term, InitialSnapshots.INDEX);
         for (var id : ids.all().toList()) {
-            OfflineLog.create(NodeVolumes.raft(directory).resolve(id.toString()), at)
+            OfflineLog.create(NodeVolumes.raft(directory).resolve(id.toString()), ids.logId(id, nodeId), at)
                     .force(new RaftMember(nodeId, address), List.of());
         }
     }

@@ -19,7 +19,6 @@ import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.file.RaftFiles;
 import io.takhin.raft.file.RaftGroupSeed;
 import io.takhin.raft.snapshot.Snapshot;
-import io.takhin.raft.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileVisitOption;
@@ -174,7 +173,8 @@ public final class OfflineNode {
         }
         DurableFiles.deleteTree(directory.resolve("meta"));
         var raft = NodeVolumes.raft(directory);
-        RaftGroupSeed.create(raft, raft.resolve("first"), nextMetadata(), List.of());
+        RaftGroupSeed.create(
+                raft, raft.resolve("first"), nextMetadata(), ids.logId(ids.metadata(), identity.nodeId()), List.of());
         DurableFiles.deleteTree(directory(ids.metadata()));
         DurableFiles.syncDirectory(raft);
 
@@ -254,6 +254,7 @@ public final class OfflineNode {
         // After an interrupted recovery, some directories already have their new ids.
         return OfflineLog.read(
                 Files.exists(log) ? log : directory(next(id)),
+                ids(identity).logId(id, identity.nodeId()),
                 snapshot(ids(identity).name(id)).orElse(LogPosition.START));
     }
 
@@ -267,7 +268,7 @@ public final class OfflineNode {
     }
 
     private Optional<Snapshot> newest(String name) throws IOException {
-        return new SnapshotDirectory(directory.resolve("snapshots").resolve(name)).newest();
+        return ids(identity).snapshots(directory, name).newest();
     }
 
     private RaftGroupIds ids(NodeIdentity known) {

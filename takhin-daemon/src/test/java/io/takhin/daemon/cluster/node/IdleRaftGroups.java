@@ -26,7 +26,7 @@ public final class IdleRaftGroups {
     public static List<RaftGroupStateMachine> of(RaftGroupIds ids, Path directory) {
         return ids.all()
                 .map(id -> {
-                    var snapshots = new SnapshotDirectory(directory.resolve(ids.name(id)));
+                    var snapshots = new SnapshotDirectory(directory.resolve(ids.name(id)), 0);
                     return new RaftGroupStateMachine(
                             id,
                             new RaftGroupStateMachine.Parts(

@@ -44,7 +44,7 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
             var state = directory.analyzeStorage(true);
             if (state == StorageState.NOT_FORMATTED && directory.isCurrentEmpty()) {
                 directory.clearDirectory();
-                RaftMeta.file(current()).write(RaftMeta.EMPTY);
+                RaftMeta.EMPTY.write(current());
             } else if (state != StorageState.NORMAL) {
                 throw new IOException("can't open " + directory.getRoot() + ": " + state);
             }
@@ -64,7 +64,7 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
     public synchronized void change(UnaryOperator<RaftMeta> change) throws IOException {
         var next = change.apply(unwritten == null ? meta : meta.withConfiguration(unwritten));
         if (!next.equals(meta)) {
-            RaftMeta.file(current()).write(next);
+            next.write(current());
             meta = next;
         }
         unwritten = null;

@@ -69,7 +69,9 @@ public final class SegmentedRaftLog extends RaftLogBase {
         this.metrics = new SegmentedRaftLogMetrics(options.member());
         this.cache = new SegmentedRaftLogCache(options.member(), storage, options.properties(), metrics);
         this.eviction = new AwaitToRun(options.member() + "-cacheEviction", this::evict).start();
-        var marks = new LogMarkFile(storage.getStorageDir().getCurrentDir().toPath());
+        var marks = new LogMarkFile(
+                storage.getStorageDir().getCurrentDir().toPath(),
+                ((RaftStorageImpl) storage).meta().logId());
         this.guard = new LogGuard(this, server, stateMachine, (RaftStorageImpl) storage, marks);
         this.writer = new SegmentedRaftLogWorker(
                 options.member() + "-log",

@@ -118,12 +118,12 @@ class LostEntriesTest {
             }
 
             // When
-            var offline = OfflineLog.read(directory.resolve("raft"), snapshot);
-            var damage = RaftLogRecovery.run(current, snapshot, directory, false);
+            var offline = OfflineLog.read(directory.resolve("raft"), 0, snapshot);
+            var damage = RaftLogRecovery.run(current, 0, snapshot, directory, false);
             open();
             if (random.nextBoolean()) {
                 stop(Stop.KILL);
-                assertEquals(Optional.empty(), RaftLogRecovery.run(current, snapshot, directory, false));
+                assertEquals(Optional.empty(), RaftLogRecovery.run(current, 0, snapshot, directory, false));
                 open();
             }
 
@@ -165,17 +165,18 @@ class LostEntriesTest {
         open();
         log.persistMetadata(RaftStorageMetadata.valueOf(2, null));
         log.appendEntry(SegmentFixture.entry(0, 10)).join();
-        var older = LogMark.read(current);
+        var older = LogMark.read(current, 0);
         log.appendEntry(SegmentFixture.entry(1, 10).toBuilder().setTerm(2).build())
                 .join();
         log.close();
 
         // When
-        older.write(current);
+        older.write(current, 0);
         Files.write(current.resolve("log_inprogress_1"), new byte[0]);
 
         // Then
-        assertTrue(OfflineLog.read(directory.resolve("raft"), snapshot).doubt().isPresent());
+        assertTrue(
+                OfflineLog.read(directory.resolve("raft"), 0, snapshot).doubt().isPresent());
     }
 
     @Test
@@ -272,8 +273,8 @@ class LostEntriesTest {
         }
         if (stop != Stop.KILL) {
             damage(LogMark.file(current), Fault.OLDER);
-            var mark = LogMark.read(current);
-            new LogMark(LogMark.UNKNOWN_BOOT, mark.synced(), mark.committed(), 0).write(current);
+            var mark = LogMark.read(current, 0);
+            new LogMark(LogMark.UNKNOWN_BOOT, mark.synced(), mark.committed(), 0).write(current, 0);
         }
     }
 
