@@ -175,14 +175,12 @@ final class BufferedWriteChannel implements Closeable {
     }
 
     private void drainWithEndMarker() throws IOException {
-        if (header.plain() || buffer.remaining() < Long.BYTES) {
+        if (buffer.remaining() < Long.BYTES) {
             drain();
         }
-        if (!header.plain()) {
-            buffer.putLong(header.endMarker(position + buffer.position()));
-            drain();
-            position -= Long.BYTES;
-        }
+        buffer.putLong(header.endMarker(position + buffer.position()));
+        drain();
+        position -= Long.BYTES;
     }
 
     /** Writes zeros after the end, so that the next small syncs need not update the file's size and blocks. */

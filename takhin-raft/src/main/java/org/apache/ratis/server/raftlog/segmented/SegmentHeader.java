@@ -17,17 +17,14 @@ import org.jspecify.annotations.NullMarked;
  * with it (docs/adr/0020-raft-log-files.md). For an entry that was written when all earlier entries were synced, it is
  * the salt's complement.
  *
- * @param plain whether it is Ratis's own header; entries then have plain checksums
  * @param closed whether the file was closed after everything in it had been synced
- * @param salt random; 0 if {@code plain}
+ * @param salt random
  * @param logId see {@link RaftMeta#logId}
  */
 @NullMarked
-record SegmentHeader(boolean plain, boolean closed, int salt, int logId) {
+record SegmentHeader(boolean closed, int salt, int logId) {
 
     static final int BYTES = SegmentedRaftLogFormat.getHeaderLength();
-
-    static final SegmentHeader PLAIN = new SegmentHeader(true, false, 0, 0);
 
     private static final SecureRandom SALTS = new SecureRandom();
     private static final int END = 'E' << 16 | 'n' << 8 | 'd';
@@ -36,7 +33,7 @@ record SegmentHeader(boolean plain, boolean closed, int salt, int logId) {
 
     /** The header of a new file, with an unpredictable salt. */
     static SegmentHeader create(int logId) {
-        return new SegmentHeader(false, false, SALTS.nextInt(), logId);
+        return new SegmentHeader(false, SALTS.nextInt(), logId);
     }
 
     /** Parses the header at the buffer's position; empty if it is incomplete or invalid. */
@@ -45,32 +42,27 @@ record SegmentHeader(boolean plain, boolean closed, int salt, int logId) {
             return Optional.empty();
         }
         var bytes = from.slice(from.position(), BYTES);
-        if (bytes.equals(SegmentedRaftLogFormat.getHeaderBytebuffer())) {
-            return Optional.of(PLAIN);
-        }
         int state = bytes.getInt(0) & 0xFF;
         return state == OPEN || state == CLOSED
-                ? Optional.of(new SegmentHeader(
-                        false, state == CLOSED, bytes.getInt(Integer.BYTES), bytes.getInt(0) >>> Byte.SIZE))
+                ? Optional.of(
+                        new SegmentHeader(state == CLOSED, bytes.getInt(Integer.BYTES), bytes.getInt(0) >>> Byte.SIZE))
                 : Optional.empty();
     }
 
     SegmentHeader closed(boolean now) {
-        return new SegmentHeader(plain, now, salt, logId);
+        return new SegmentHeader(now, salt, logId);
     }
 
     ByteBuffer bytes() {
-        return plain
-                ? SegmentedRaftLogFormat.getHeaderBytebuffer()
-                : ByteBuffer.allocate(BYTES)
-                        .putInt(logId << Byte.SIZE | (closed ? CLOSED : OPEN))
-                        .putInt(salt)
-                        .flip();
+        return ByteBuffer.allocate(BYTES)
+                .putInt(logId << Byte.SIZE | (closed ? CLOSED : OPEN))
+                .putInt(salt)
+                .flip();
     }
 
     /** The XOR mask of an entry's checksum; {@code first} if all earlier entries were synced when it was written. */
     int mask(boolean first) {
-        return plain || !first ? salt : ~salt;
+        return first ? ~salt : salt;
     }
 
     /**

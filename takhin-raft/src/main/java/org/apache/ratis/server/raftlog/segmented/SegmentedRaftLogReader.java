@@ -34,7 +34,9 @@ final class SegmentedRaftLogReader implements Closeable {
      */
     private final long last;
 
-    private SegmentHeader header = SegmentHeader.PLAIN;
+    /** A placeholder until {@link #verifyHeader}. */
+    private SegmentHeader header = new SegmentHeader(false, 0, 0);
+
     private long position;
     private long next;
 
@@ -136,7 +138,7 @@ final class SegmentedRaftLogReader implements Closeable {
         if (end <= position) {
             return;
         }
-        if (header.closed() || (header.plain() && !isIncomplete(end)) || isFollowedByLaterEntry(end)) {
+        if (header.closed() || isFollowedByLaterEntry(end)) {
             throw new CorruptedFileException(file, "the entry at byte " + position + " is damaged");
         }
     }
@@ -174,26 +176,7 @@ final class SegmentedRaftLogReader implements Closeable {
         return at >= 0;
     }
 
-    /** Whether the entry at the current position is incomplete: the file ends within it, or only zeros follow. */
-    private boolean isIncomplete(long end) throws IOException {
-        long size = frameBytes(position);
-        if (size > 0) {
-            return end < position + size;
-        }
-        // Within the length field, every byte except the last has its high bit set.
-        var length = bytes.at(position, EntryFrame.PREFIX_BYTES_MAX);
-        for (long i = 0; i < end - position; i++) {
-            if (i == EntryFrame.LENGTH_BYTES_MAX - 1 || length.get() >= 0) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Whether a later entry exists that was written after the current one had been synced. In a plain file any later
-     * entry counts, because a damaged length may exceed the rest of the file.
-     */
+    /** Whether a later entry exists that was written after the current one had been synced. */
     private boolean isFollowedByLaterEntry(long end) throws IOException {
         // Each entry in between takes at least one byte.
         return find(end, index -> index > next && index - next < end - position, true) >= 0;

@@ -3,7 +3,6 @@ package org.apache.ratis.server.raftlog.segmented;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,12 +18,10 @@ final class SegmentFixture {
 
     static final int HEADER_BYTES = SegmentedRaftLogFormat.getHeaderLength();
 
-    /** Which classes wrote a file. */
+    /** Where a file is written. */
     enum Origin {
-        /** Ratis's original classes. */
-        RATIS,
         NEW,
-        /** This module's classes, over a purged file. */
+        /** Over a purged file. */
         REUSED
     }
 
@@ -37,15 +34,6 @@ final class SegmentFixture {
      */
     static byte[] write(Path file, Origin origin, List<LogEntryProto> entries) throws IOException {
         var before = new byte[0];
-        if (origin == Origin.RATIS) {
-            var bytes = new ByteArrayOutputStream();
-            bytes.write("RaftLog1".getBytes(StandardCharsets.US_ASCII));
-            for (var entry : entries) {
-                bytes.write(frame(entry));
-            }
-            Files.write(file, bytes.toByteArray());
-            return before;
-        }
         if (origin == Origin.REUSED) {
             before = purge(file);
         }

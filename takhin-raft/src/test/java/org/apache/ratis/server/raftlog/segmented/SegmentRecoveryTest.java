@@ -9,7 +9,6 @@ import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -93,7 +92,7 @@ class SegmentRecoveryTest {
                 .toArray();
     }
 
-    /** Ratis's own writer leaves zeros, and so do file systems after a power failure. */
+    /** File systems leave zeros after a power failure. */
     @ParameterizedTest
     @ValueSource(ints = {0, ZEROS})
     void keepsTheSameWhereZerosFollowTheCut(int more) throws IOException {
@@ -210,7 +209,6 @@ class SegmentRecoveryTest {
     /** A disk may write unsynced blocks in any order. */
     @Test
     void keepsSyncedEntriesWhereverAPowerFailureCutTheRest() throws IOException {
-        assumeTrue(origin != Origin.RATIS, "Ratis's format can't tell the difference");
         // Given
         var before = write(file, origin, List.of(entry(7, 700)));
         int synced = HEADER_BYTES + bytes(entry(7, 700));
