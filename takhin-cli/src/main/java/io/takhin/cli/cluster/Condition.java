@@ -49,6 +49,7 @@ sealed interface Condition {
             "not-compacted",
             "replica-repaired",
             "logs-lost",
+            "deletion-paused",
             "transaction-overdue");
 
     /** The health problems that keep these conditions from holding. */

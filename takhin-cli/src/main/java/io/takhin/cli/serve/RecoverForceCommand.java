@@ -95,6 +95,8 @@ public final class RecoverForceCommand implements Command {
                 + result.backup());
         var blocks = new ArrayList<Block>(List.of(made));
         result.lost().forEach(line -> blocks.add(new Block.Line("lost: " + line)));
+        blocks.add(new Block.Line("earlier topics, configs and ACLs may apply again, so retention and compaction"
+                + " pause: check them after the start, then run takhin health --acknowledge"));
         if (result.distributed()) {
             blocks.add(new Block.Line("other nodes have partitions that it has not: start it, then run"
                     + " takhin recover rejoin on each of them"));

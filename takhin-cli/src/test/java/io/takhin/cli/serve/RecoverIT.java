@@ -103,6 +103,7 @@ class RecoverIT {
             window.await("ended 0");
             var screen = window.screen();
             assertTrue(screen.contains("made node 1 the only voter of cluster " + cluster), screen);
+            assertTrue(screen.contains("takhin health --acknowledge"), screen);
         } finally {
             window.close();
         }

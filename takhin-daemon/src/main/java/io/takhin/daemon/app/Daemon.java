@@ -80,6 +80,7 @@ final class Daemon implements AutoCloseable {
         this.start = new StartPhase(faults, closed::get);
         faults.watchState(memory::warnings);
         faults.watch("producers-delayed", memory::delayedProducers);
+        faults.watch("deletion-paused", () -> DirectoryRecovery.problem(backend.metadata()));
         faults.watch("replica-offline", () -> {
             var offline = backend.offlineReplicas();
             return offline.isEmpty() ? Optional.empty() : Optional.of(OfflineReplica.text(offline, backend.metadata()));

@@ -7,6 +7,8 @@ import io.takhin.daemon.cluster.recover.OfflineNode;
 import io.takhin.daemon.cluster.recover.OfflineRaftGroup;
 import io.takhin.daemon.cluster.recover.RunningNodes;
 import io.takhin.daemon.cluster.recover.SurvivingDirectories;
+import io.takhin.daemon.core.metadata.DeletionPause;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
@@ -229,6 +231,17 @@ public final class DirectoryRecovery {
                             + " are deleted, and partitions that moved in between can lose records or stay without"
                             + " a leader");
         }
+    }
+
+    /** The reason of the health until an operator has acknowledged a {@link #force}. */
+    static Optional<String> problem(MetadataImage image) {
+        return DeletionPause.isIn(image)
+                ? Optional.of(
+                        "retention and compaction are paused, because a forced recovery may have undone changes of"
+                                + " topics, configs and ACLs. Check them with takhin export. Then run takhin health"
+                                + " --acknowledge, which also deletes the records of topics and partitions that are no"
+                                + " longer listed")
+                : Optional.empty();
     }
 
     /** The running nodes of a stopped node's cluster. */

@@ -8,16 +8,20 @@ import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.config.ConfigText;
 import io.takhin.common.config.Configuration;
+import io.takhin.daemon.admin.Call;
+import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.metrics.MetricsReader;
 import io.takhin.daemon.metrics.PrometheusText;
 import io.takhin.daemon.metrics.ThreadDump;
-import io.takhin.daemon.port.ClusterState;
+import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NodeReports;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -30,7 +34,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     private final NodeFaults faults;
     private final ProbeRunner probe;
     private final RecentLog log;
-    private final ClusterState state;
+    private final BackendGate state;
     private final MetricsReader metrics;
 
     LocalNodeReports(
@@ -68,7 +72,16 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
 
     @Override
     public int acknowledge(boolean deleteUnreadable) {
+        if (DeletionPause.isIn(state.metadata())) {
+            resumeDeletions();
+        }
         return faults.acknowledge(deleteUnreadable);
+    }
+
+    private void resumeDeletions() {
+        var change = new ConfigChange(Map.of(), List.of(DeletionPause.CONFIG));
+        var changed = state.get().alterNodeConfigs(DeletionPause.KEY, change, ChangeOptions.DEFAULT);
+        var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(changed);
     }
 
     @Override

@@ -68,6 +68,8 @@ public final class BackendStart {
         environment.serve(registry, handler);
         var replicas = new RaftGroupReplicas(options, ports, ids, environment, events);
         ports.space().check();
+        // The configs in the snapshots may be outdated. MaintenanceTasks lets compaction begin.
+        ports.logs().compactOnlyIf(_ -> false);
         replicas.restore(progress);
         var backend = new RaftBackend(options, ports, ids, hosted, events, environment, replicas, registry);
         backend.start(handler, options.listen());

@@ -1,12 +1,16 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.group.StartupCatchUp;
 import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.node.NodeThreads;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
+import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.ProducerExpiry;
@@ -42,6 +46,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     private final MemberTasks member;
     private final NodeThreads threads;
     private final Runnable hosting;
+    private final StartupCatchUp catchUp;
     private final FreeSpaceGuard space;
     private final Clock clock;
     private final RetentionLimit retention;
@@ -63,8 +68,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
             MemberTasks member,
             NodeThreads threads,
             RaftPorts ports,
+            StartupCatchUp catchUp,
             Runnable hosting) {
         this.hosting = hosting;
+        this.catchUp = catchUp;
         this.options = options;
         this.groups = groups;
         this.placement = placement;
@@ -76,6 +83,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     }
 
     void start() {
+        groups.replicas().store().compactOnlyIf(this::mayCompact);
         every(Duration.ofMillis(500), "check free space", space::check);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
         every(Duration.ofSeconds(1), "expire requests", groups::failExpired);
@@ -155,6 +163,9 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     /** Comparing all topics is skipped while neither side changes. */
     private void reconcile() {
+        if (!hasCaughtUp(RaftGroupIds.METADATA)) {
+            return;
+        }
         var matching = new HashMap<Integer, Reconciled>();
         onEachLed(group -> {
             var now = new Reconciled(
@@ -168,7 +179,29 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         reconciled = matching;
     }
 
+    private boolean hasCaughtUp(String raftGroup) {
+        return !catchUp.lagging().contains(raftGroup);
+    }
+
+    /** A node that has not caught up since its start may have outdated configs, and may not know of a pause. */
+    private boolean mayDelete(int dataGroup) {
+        return hasCaughtUp(RaftGroupIds.METADATA)
+                && hasCaughtUp(RaftGroupIds.dataName(dataGroup))
+                && !DeletionPause.isIn(groups.image());
+    }
+
+    private boolean mayCompact(PartitionId id) {
+        return groups.image()
+                .topic(id.topicId())
+                .filter(topic -> id.partition() < topic.partitionCount()
+                        && mayDelete(topic.groups().get(id.partition())))
+                .isPresent();
+    }
+
     private void retain(DataGroupMember group) {
+        if (!mayDelete(group.number())) {
+            return;
+        }
         var logs = group.machine().image().partitions().flatMap(id -> groups.replicas().online(id).stream());
         retention.expired(logs, clock.millis()).ifPresent(command -> propose(group, command));
     }

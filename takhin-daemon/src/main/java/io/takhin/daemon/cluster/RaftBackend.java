@@ -164,7 +164,7 @@ public final class RaftBackend implements Backend {
         this.isolation = new IsolationDetector(groups, options.tuning().electionMax());
         var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, member.locations());
         member.placed(hosting::placed);
-        this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, () -> {
+        this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, catchUp, () -> {
             // Before that the node may know outdated placements.
             if (!catchUp.lagging().contains(groups.metadata().name())) {
                 hosting.run();

@@ -469,6 +469,11 @@ public final class DiskLogStore implements ReplicaStore {
         return compactor.pause(partition);
     }
 
+    @Override
+    public void compactOnlyIf(Predicate<PartitionId> condition) {
+        compactor.onlyIf(condition);
+    }
+
     /** The background tasks. */
     LogMaintenance maintenance() {
         return maintenance;

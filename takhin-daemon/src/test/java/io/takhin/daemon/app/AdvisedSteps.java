@@ -41,6 +41,7 @@ record AdvisedSteps(EmbeddedCluster cluster) {
         DirectoryRecovery.force(cluster.data(survivor), false);
         cluster.start(survivor);
         cluster.awaitReady(survivor);
+        cluster.call(survivor, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
         for (int id : cluster.ids()) {
             if (id != survivor) {
                 DirectoryReset.reset(cluster.data(id), true, false);

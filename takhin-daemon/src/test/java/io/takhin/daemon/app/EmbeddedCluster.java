@@ -61,6 +61,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private final Path directory;
     private final int count;
+    private final Map<String, String> environment = new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1"));
     private final LocalNodes addresses = new LocalNodes();
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final StringBuilder checkedLog = new StringBuilder();
@@ -71,6 +72,11 @@ final class EmbeddedCluster implements AutoCloseable {
     EmbeddedCluster(Path directory, int count) {
         this.directory = directory;
         this.count = count;
+    }
+
+    /** Sets an environment variable for the next starts. */
+    void set(String variable, String value) {
+        environment.put(variable, value);
     }
 
     int[] ids() {
@@ -96,8 +102,7 @@ final class EmbeddedCluster implements AutoCloseable {
         if (!voters.isEmpty()) {
             flags.put("--initial-voters", voters);
         }
-        var configuration = ConfigLoader.load(
-                        new ConfigSources(null, true, flags, Map.of("TAKHIN_RAFT_DATA_GROUPS", "1")))
+        var configuration = ConfigLoader.load(new ConfigSources(null, true, flags, environment))
                 .configuration();
         if (running.isEmpty()) {
             // Commands for stopped nodes turn the log off.

@@ -182,8 +182,7 @@ class LostRaftEntriesIT {
         Files.write(openSegment(1, "data-0"), new byte[0]);
 
         // When
-        DirectoryRecovery.force(cluster.data(1), false);
-        cluster.start(1);
+        steps.recover(1);
         cluster.awaitHealthy();
         writes.write(2);
 

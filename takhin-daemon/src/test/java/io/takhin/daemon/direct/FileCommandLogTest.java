@@ -197,8 +197,8 @@ class FileCommandLogTest {
         for (int at = 0; at < good.length; at++) {
             var bad = good.clone();
             bad[at] ^= 0x10;
-            Files.write(path, bad);
-            Files.write(copy(path), bad);
+            Files.write(path, bad, StandardOpenOption.WRITE);
+            Files.write(copy(path), bad, StandardOpenOption.WRITE);
 
             // When
             var failure = assertThrows(DamagedFileException.class, this::open, "byte " + at);
@@ -265,7 +265,7 @@ class FileCommandLogTest {
         for (int at = 0; at < good.length; at++) {
             var bad = good.clone();
             bad[at] ^= 0x10;
-            Files.write(newest, bad);
+            Files.write(newest, bad, StandardOpenOption.WRITE);
 
             // When
             try (var log = open()) {

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import java.util.Set;
 
@@ -33,6 +34,7 @@ public final class DeletedTopics {
 
     /** Whether a topic has been deleted, given the metadata index at which a data group learned of it. */
     boolean has(TopicId id, long metadataIndex) {
-        return later.contains(id) || (metadataIndex <= index && image.topic(id).isEmpty());
+        return later.contains(id)
+                || (metadataIndex <= index && image.topic(id).isEmpty() && !DeletionPause.isIn(image));
     }
 }

@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.file.NodeVolumes;
@@ -137,11 +138,12 @@ public final class OfflineNode {
     }
 
     /**
-     * Ends a membership change in progress, since its nodes are gone, skips producer ids, and stops balancing until the
-     * other survivors are back.
+     * Pauses deletions, ends a membership change in progress, since its nodes are gone, skips producer ids, and stops
+     * balancing until the other survivors are back.
      */
     private static List<ByteBuffer> commands(boolean placed) {
-        var commands = new ArrayList<MetadataCommand>(List.of(new MetadataCommand.AbandonChange()));
+        var commands =
+                new ArrayList<MetadataCommand>(List.of(DeletionPause.begin(), new MetadataCommand.AbandonChange()));
         for (int n = 0; n < MetadataMachine.PRODUCER_IDS_SKIPPED; n += MetadataMachine.PRODUCER_IDS_MAX) {
             commands.add(new MetadataCommand.AllocateProducerIds(MetadataMachine.PRODUCER_IDS_MAX));
         }

@@ -115,7 +115,8 @@ public record ClusterControl(
     /** All configs as admin clients and backups see them. */
     public List<NodeConfig> nodeConfigs() {
         return configs.entrySet().stream()
-                .filter(node -> !node.getKey().equals(BACKUP_WRITERS))
+                .filter(node ->
+                        !node.getKey().equals(BACKUP_WRITERS) && !node.getKey().equals(DeletionPause.KEY))
                 .flatMap(node -> node.getValue().entrySet().stream()
                         .map(config -> new NodeConfig(node.getKey(), config.getKey(), config.getValue())))
                 .toList();

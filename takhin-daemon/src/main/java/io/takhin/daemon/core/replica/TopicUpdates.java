@@ -1,5 +1,6 @@
 package io.takhin.daemon.core.replica;
 
+import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ public final class TopicUpdates {
 
     /**
      * Returns the commands that open or update the topics that a data group lacks, and drop those that it has beyond
-     * the metadata at an index.
+     * the metadata at an index. During a {@link DeletionPause} it keeps all its partitions.
      *
      * @param release a release that supports the metadata's feature level, null if unknown
      */
@@ -22,8 +23,15 @@ public final class TopicUpdates {
         if (group.featureLevel() < metadata.featureLevel()) {
             commands.add(new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), release));
         }
+        boolean paused = DeletionPause.isIn(metadata);
         var step = metadata.control().placement().handoverStep();
         for (var topic : metadata.topics()) {
+            if (paused
+                    && group.topic(topic.id())
+                            .filter(placed -> placed.topic().partitionCount() > topic.partitionCount())
+                            .isPresent()) {
+                continue;
+            }
             // A group that has released all partitions of a topic forgets them, too.
             boolean concerned =
                     group.topic(topic.id()).isPresent() || topic.groups().contains(group.group());
@@ -34,7 +42,9 @@ public final class TopicUpdates {
         }
         for (var placed : group.topics()) {
             var id = placed.topic().id();
-            if (placed.metadataIndex() <= metadataIndex && metadata.topic(id).isEmpty()) {
+            if (!paused
+                    && placed.metadataIndex() <= metadataIndex
+                    && metadata.topic(id).isEmpty()) {
                 commands.add(new DataCommand.DropTopic(id, metadataIndex));
             }
         }

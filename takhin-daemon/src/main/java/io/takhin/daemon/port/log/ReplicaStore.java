@@ -164,6 +164,9 @@ public interface ReplicaStore extends LogStore {
         partitions.forEach(task);
     }
 
+    /** Starts compactions only of the logs that meet a condition, which replaces the previous one. Thread-safe. */
+    default void compactOnlyIf(Predicate<PartitionId> condition) {}
+
     /** Keeps new compactions of a log from starting, until the result is closed. Thread-safe. */
     default Subscription pauseCompaction(PartitionId partition) {
         return () -> {};

@@ -19,6 +19,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.OffsetMap;
@@ -44,6 +45,7 @@ public final class Compactor {
     /** The number of pauses of each log that has any. */
     private final Map<PartitionId, Integer> pauses = new ConcurrentHashMap<>();
 
+    private volatile Predicate<PartitionId> allowed = _ -> true;
     private volatile boolean stopping;
 
     /**
@@ -65,6 +67,11 @@ public final class Compactor {
     /** Aborts the running compaction at its next batch, and prevents new ones. */
     public void stop() {
         stopping = true;
+    }
+
+    /** Starts rounds only for the logs that meet a condition, which replaces the previous one. */
+    public void onlyIf(Predicate<PartitionId> condition) {
+        allowed = condition;
     }
 
     /** Starts no round for a log until the result is closed. */
@@ -117,6 +124,7 @@ public final class Compactor {
         var problem = problems.get(log);
         if (!log.config().compact
                 || pauses.containsKey(log.id())
+                || !allowed.test(log.id())
                 || log.files().damage().isPresent()
                 || (problem != null && time.nanoseconds() - problem.retryNanos < 0)) {
             return Optional.empty();
