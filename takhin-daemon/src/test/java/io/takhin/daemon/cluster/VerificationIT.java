@@ -159,6 +159,42 @@ class VerificationIT {
     }
 
     @Test
+    void namesALeaderWhoseStateEndsBeforeThatOfItsFollowers() throws Exception {
+        // Given
+        create(Map.of(), 2);
+        int leader = cluster.leader(id);
+        var group = cluster.node(leader).localRaftGroups().data(0).orElseThrow();
+        var earlier = group.machine().image();
+        append("k", "v");
+
+        // When
+        group.states().betweenEntries(() -> group.machine().load(earlier));
+
+        // Then
+        assertEquals(leader + ": partition orders-0 differs", problems(cluster));
+    }
+
+    @Test
+    void reportsNothingWhileTopicsAreCreatedAndDeleted() throws Exception {
+        try (var thread = Executors.newSingleThreadExecutor()) {
+            // When
+            var load = thread.submit(() -> {
+                for (int n = 0; n < 10; n++) {
+                    done(cluster.node(1).createTopic(new NewTopic("orders", 2, 3, Map.of()), ChangeOptions.DEFAULT));
+                    deleteTopic();
+                }
+                return true;
+            });
+
+            // Then
+            do {
+                assertEquals("", problems(cluster));
+            } while (!load.isDone());
+            assertTrue(load.get());
+        }
+    }
+
+    @Test
     void reportsAGapInALogThatWasNeverCompacted() throws Exception {
         // Given
         create(Map.of(), 3);

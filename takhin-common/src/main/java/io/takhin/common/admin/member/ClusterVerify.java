@@ -13,7 +13,7 @@ public final class ClusterVerify {
 
     @Doc("Whether all replicas are equal.")
     public record Reply(
-            @Doc("Whether every replica that answered equals its leader's.")
+            @Doc("Whether all replicas have answered, and are intact and equal.")
             boolean identical,
 
             @Doc("Each Raft group.") List<Verified> groups) {}
@@ -35,7 +35,8 @@ public final class ClusterVerify {
             @Doc("The hash of its content; empty if it did not answer.")
             String hash,
 
-            @Doc("Whether it equals the leader's.") boolean same,
+            @Doc("Whether it is intact and equals a majority of the compared replicas.")
+            boolean same,
 
             @Doc("Where it differs or why it was not compared; empty if it is equal.")
             String problem) {

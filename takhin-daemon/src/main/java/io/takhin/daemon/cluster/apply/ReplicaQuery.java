@@ -145,8 +145,8 @@ public sealed interface ReplicaQuery {
     /** A request to a partition from a node without a replica; the answer is that of {@code PartitionQueryHandler}. */
     record OnPartition(TopicId id, int partition, PartitionQuery query) implements ReplicaQuery {}
 
-    /** Requests the offset range of each partition that the leader has applied, for comparing all replicas. */
-    record Extents() implements ReplicaQuery {}
+    /** Requests the offset range of each partition once an index is applied, for comparing replicas. */
+    record Extents(long index) implements ReplicaQuery {}
 
     /** Requests the hash of these ranges, once an index is applied. */
     record Hash(long index, List<Extent> extents) implements ReplicaQuery {}

@@ -2,117 +2,111 @@ package io.takhin.daemon.cluster.verify;
 
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery.Extent;
+import io.takhin.daemon.cluster.verify.ReplicaHashes.Applied;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashed;
 import io.takhin.daemon.port.log.LogDigest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Compares the partitions of a data group in rounds, each with new ranges for those that are still undecided. The first
- * round compares all bytes. If they differ in a log that was compacted, the next one compares the newest record of each
- * key, and the bytes after the last gap of any replica. Not thread-safe.
+ * Compares the partitions of a data group in rounds, until each is decided. Replicas are not stopped at an index.
+ * Instead, each reports its offsets, and again after it has applied the highest index of those reports. A round
+ * compares these {@link OffsetBounds}, and then the hashes of the range that all have.
+ *
+ * <p>The first hashes cover all bytes. If they differ in a log that was compacted, the next ones cover the newest
+ * record of each key, and the bytes after the last gap of any replica. Not thread-safe.
  */
 final class PartitionComparison {
 
     /** A difference must last this many rounds, since a compaction may have begun before a replica could pause it. */
     private static final int ROUNDS = 5;
 
-    private final int leader;
+    private final ComparedReplicas replicas;
     private final Function<PartitionId, String> names;
-    private final Set<PartitionId> undecided;
-    private final Map<PartitionId, Retry> retries = new HashMap<>();
+    private final Map<PartitionId, Partition> undecided = new LinkedHashMap<>();
     private final Map<Integer, List<String>> problems = new HashMap<>();
     private final Map<Integer, Integer> hashes = new HashMap<>();
     private long bytes;
 
-    private record Retry(int rounds, long exactOffset) {
-        static final Retry NONE = new Retry(0, 0);
+    /** The offsets by node, and the highest index that any of them had applied. */
+    private record Offsets(long index, Map<Integer, Map<PartitionId, Extent>> nodes) {
+        LogDigest.Range of(int node, PartitionId id) {
+            var extent = nodes.getOrDefault(node, Map.of()).get(id);
+            return extent == null ? OffsetBounds.GONE : extent.range();
+        }
     }
 
-    PartitionComparison(int leader, List<Extent> extents, Function<PartitionId, String> names) {
-        this.leader = leader;
+    PartitionComparison(ComparedReplicas replicas, Function<PartitionId, String> names) {
+        this.replicas = replicas;
         this.names = names;
-        this.undecided = extents.stream().map(Extent::partitionId).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Selects the ranges of the next round from the present ones, which lack deleted and released partitions. */
-    List<Extent> next(List<Extent> extents) {
-        undecided.retainAll(extents.stream().map(Extent::partitionId).collect(Collectors.toSet()));
-        return extents.stream()
-                .filter(extent -> undecided.contains(extent.partitionId()))
-                .map(this::withExactOffset)
-                .toList();
+    /** The result for the nodes that answer, at {@code indexMin} or later. Call it once. */
+    ClusterVerify.Verified run(String group, long indexMin) {
+        var before = offsets(indexMin, true);
+        if (before.nodes.values().stream().anyMatch(extents -> extents.size() < undecided.size())) {
+            // A replica may not have created a partition yet. After that index, a missing one is gone.
+            before = offsets(before.index, false);
+        }
+        while (!undecided.isEmpty()) {
+            var after = offsets(before.index, false);
+            round(before, after);
+            before = after;
+            if (replicas.isLate()) {
+                break;
+            }
+        }
+        return new ClusterVerify.Verified(
+                group,
+                indexMin,
+                bytes,
+                before.nodes.keySet().stream().map(this::replica).toList());
     }
 
-    private Extent withExactOffset(Extent extent) {
-        var range = extent.range();
-        long exact = retries.getOrDefault(extent.partitionId(), Retry.NONE).exactOffset;
-        return Extent.of(
-                extent.partitionId(),
-                new LogDigest.Range(
-                        range.startOffset(),
-                        Math.clamp(exact, range.startOffset(), range.stableOffset()),
-                        range.stableOffset(),
-                        range.endOffset()));
-    }
-
-    /** Takes the results for a partition by node, without those that have not answered. */
-    void add(PartitionId id, Map<Integer, Hashed> results) {
-        var digests = new HashMap<Integer, LogDigest>();
-        results.forEach((node, result) -> {
-            if (result.digest() != null) {
-                digests.put(node, result.digest());
-            } else if (result.problem() != null) {
-                report(node, "partition " + names.apply(id) + ": " + result.problem());
+    private Offsets offsets(long indexMin, boolean isFirst) {
+        var answers = replicas.applied(indexMin);
+        var nodes = new TreeMap<Integer, Map<PartitionId, Extent>>();
+        answers.forEach((node, applied) -> {
+            if (isFirst) {
+                applied.extents().forEach(extent -> undecided.computeIfAbsent(extent.partitionId(), Partition::new));
+            }
+            nodes.put(
+                    node, applied.extents().stream().collect(Collectors.toMap(Extent::partitionId, extent -> extent)));
+            for (var offline : applied.offline()) {
+                Optional.ofNullable(undecided.get(offline.partition()))
+                        .ifPresent(partition -> partition.exclude(node, ": " + offline.problem()));
             }
         });
-        if (results.containsValue(Hashed.OUTDATED)) {
-            return;
+        return new Offsets(
+                answers.values().stream().mapToLong(Applied::index).max().orElse(indexMin), nodes);
+    }
+
+    private void round(Offsets before, Offsets after) {
+        var extents = new ArrayList<Extent>();
+        for (var partition : List.copyOf(undecided.values())) {
+            partition.compareOffsets(before, after).ifPresent(range -> extents.add(Extent.of(partition.id, range)));
         }
-        var reference = digests.get(leader);
-        boolean differ =
-                digests.values().stream().map(LogDigest::hash).distinct().count() > 1;
-        if (reference != null && differ && retry(id, digests.values())) {
-            return;
-        }
-        undecided.remove(id);
-        bytes += reference == null ? 0 : reference.bytes();
-        digests.forEach((node, digest) -> {
-            hashes.merge(node, Objects.hash(id, digest.hash()), Integer::sum);
-            if (differ && reference == null) {
-                report(node, "partition " + names.apply(id) + " has no hash of the leader to compare with");
-            } else if (reference != null && !digest.hash().equals(reference.hash())) {
-                report(node, "partition " + names.apply(id) + " differs");
+        var answers = replicas.hashes(new ReplicaQuery.Hash(after.index, extents));
+        for (int n = 0; n < extents.size(); n++) {
+            var results = new HashMap<Integer, Hashed>();
+            for (var answer : answers.entrySet()) {
+                results.put(answer.getKey(), answer.getValue().hashes().get(n));
             }
-        });
-    }
-
-    /** Plans another round if compaction can explain a difference. */
-    private boolean retry(PartitionId id, Collection<LogDigest> digests) {
-        var last = retries.getOrDefault(id, Retry.NONE);
-        long gapsEnd = digests.stream().mapToLong(LogDigest::gapsEnd).max().orElseThrow();
-        // While compaction advances between the rounds, only the keys can be compared.
-        boolean advances = last.rounds > 0 && gapsEnd > last.exactOffset;
-        retries.put(id, new Retry(last.rounds + 1, advances ? Long.MAX_VALUE : Math.max(gapsEnd, last.exactOffset)));
-        return last.rounds < ROUNDS && digests.stream().anyMatch(LogDigest::compacted);
-    }
-
-    private void report(int node, String problem) {
-        problems.computeIfAbsent(node, _ -> new ArrayList<>()).add(problem);
-    }
-
-    boolean isDecided() {
-        return undecided.isEmpty();
+            Objects.requireNonNull(undecided.get(extents.get(n).partitionId())).compareHashes(results);
+        }
     }
 
     /** Whether a replica is damaged or differs. */
@@ -120,21 +114,97 @@ final class PartitionComparison {
         return !problems.isEmpty();
     }
 
-    /** The size of the decided ranges on the leader. */
-    long bytes() {
-        return bytes;
-    }
-
-    /** The result for a node that has answered in each round. */
-    ClusterVerify.Replica replica(int node) {
+    private ClusterVerify.Replica replica(int node) {
         var found = problems.getOrDefault(
                 node,
-                undecided.stream()
+                undecided.keySet().stream()
                         .map(id -> "partition " + names.apply(id) + " kept changing until the timeout")
                         .toList());
-        return ClusterVerify.Replica.of(
-                node,
-                HexFormat.of().toHexDigits(hashes.getOrDefault(node, 0)),
-                found.stream().distinct().toList());
+        return ClusterVerify.Replica.of(node, HexFormat.of().toHexDigits(hashes.getOrDefault(node, 0)), found);
+    }
+
+    /** The progress of an undecided partition. */
+    private final class Partition {
+        private final PartitionId id;
+
+        /** The nodes that have been reported, and are no longer compared. */
+        private final List<Integer> excluded = new ArrayList<>();
+
+        /** How many of them differ. Unlike damaged ones, they count when a majority is determined. */
+        private int differing;
+
+        private int retries;
+        private long exactOffset;
+
+        Partition(PartitionId id) {
+            this.id = id;
+        }
+
+        /** Returns the range to hash in this round, if any. */
+        Optional<LogDigest.Range> compareOffsets(Offsets before, Offsets after) {
+            var bounds = new HashMap<Integer, OffsetBounds>();
+            after.nodes
+                    .keySet()
+                    .forEach(node -> bounds.put(node, new OffsetBounds(before.of(node, id), after.of(node, id))));
+            excluded.forEach(bounds::remove);
+            excludeMinority(bounds, OffsetBounds::overlaps);
+            excluded.forEach(bounds::remove);
+            if (bounds.values().stream().allMatch(each -> each.after().equals(OffsetBounds.GONE))) {
+                undecided.remove(id);
+                return Optional.empty();
+            }
+            return OffsetBounds.common(bounds.values(), exactOffset);
+        }
+
+        void compareHashes(Map<Integer, Hashed> results) {
+            excluded.forEach(results::remove);
+            var digests = new HashMap<Integer, LogDigest>();
+            results.forEach((node, result) -> {
+                if (result.digest() != null) {
+                    digests.put(node, result.digest());
+                } else if (result.problem() != null) {
+                    exclude(node, ": " + result.problem());
+                }
+            });
+            boolean differ =
+                    digests.values().stream().map(LogDigest::hash).distinct().count() > 1;
+            if (results.containsValue(Hashed.OUTDATED) || (differ && retry(digests.values()))) {
+                return;
+            }
+            undecided.remove(id);
+            bytes += digests.values().stream().mapToLong(LogDigest::bytes).max().orElse(0);
+            digests.forEach((node, digest) -> hashes.merge(node, Objects.hash(id, digest.hash()), Integer::sum));
+            excludeMinority(digests, (one, other) -> one.hash().equals(other.hash()));
+        }
+
+        /** Plans another round if compaction can explain a difference. */
+        private boolean retry(Collection<LogDigest> digests) {
+            long gapsEnd = digests.stream().mapToLong(LogDigest::gapsEnd).max().orElseThrow();
+            // While compaction advances between the rounds, only the keys can be compared.
+            boolean advances = retries > 0 && gapsEnd > exactOffset;
+            exactOffset = advances ? Long.MAX_VALUE : Math.max(gapsEnd, exactOffset);
+            return retries++ < ROUNDS && digests.stream().anyMatch(LogDigest::compacted);
+        }
+
+        private <T> void excludeMinority(Map<Integer, T> values, BiPredicate<T, T> agree) {
+            int count = values.size() + differing;
+            values.forEach((node, value) -> {
+                if (2
+                                * values.values().stream()
+                                        .filter(other -> agree.test(value, other))
+                                        .count()
+                        <= count) {
+                    differing++;
+                    exclude(node, " differs");
+                }
+            });
+        }
+
+        void exclude(int node, String problem) {
+            if (!excluded.contains(node)) {
+                excluded.add(node);
+                problems.computeIfAbsent(node, _ -> new ArrayList<>()).add("partition " + names.apply(id) + problem);
+            }
+        }
     }
 }

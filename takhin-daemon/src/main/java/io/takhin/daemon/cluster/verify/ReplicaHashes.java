@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** Hashes the content of this node's replicas for comparison with others. */
 public final class ReplicaHashes {
 
-    private static final long APPLY_WAIT_S = 10;
     private static final int HASH_BYTES = 16;
 
     /** Less than the timeout of a message between nodes. */
@@ -37,12 +36,15 @@ public final class ReplicaHashes {
     private final PolledTasks<Hashes> tasks = new PolledTasks<>(HASH_WAIT, System::nanoTime);
 
     /**
-     * The state that a leader has applied.
+     * The state that a replica has applied.
      *
      * @param index the index of the last applied entry
      * @param extents the offset ranges of its partitions, empty for the metadata
      */
-    public record Applied(long index, List<ReplicaQuery.Extent> extents) {}
+    public record Applied(long index, List<ReplicaQuery.Extent> extents, List<Offline> offline) {}
+
+    /** A partition without a usable log, whose last stable offset is therefore unknown. */
+    public record Offline(PartitionId partition, String problem) {}
 
     /**
      * The content of a replica.
@@ -76,29 +78,58 @@ public final class ReplicaHashes {
         this.groups = groups;
     }
 
-    /** The state that this node has applied in a group. */
-    public Applied applied(RaftGroupMember<?> group) throws IOException {
+    /** The state of this node in a Raft group, once it has applied an index. */
+    public Applied applied(RaftGroupMember<?> group, long indexMin) throws IOException {
+        awaitApplied(group, indexMin);
         if (!(group instanceof DataGroupMember data)) {
-            return new Applied(groups.metadata().machine().newest().index(), List.of());
+            return new Applied(groups.metadata().machine().newest().index(), List.of(), List.of());
         }
         var image = data.machine().image();
         // An image is published before the logs have its records.
         group.states().betweenEntries(() -> {});
+        var extents = new ArrayList<ReplicaQuery.Extent>();
+        var offline = new ArrayList<Offline>();
         // Another data group writes the log of a released partition, so this group's index says nothing about its end.
-        var extents = image.partitions()
-                .filter(id -> !image.partition(id).released())
-                .map(id -> extent(id, image.partition(id)))
-                .toList();
+        image.partitions().filter(id -> !image.partition(id).released()).forEach(id -> {
+            var stable = groups.replicas().online(id).map(ReplicaLog::lastStableOffset);
+            if (isCurrent(data, id)) {
+                extents.add(extent(id, image.partition(id), stable.orElse(0L)));
+                if (stable.isEmpty()) {
+                    offline.add(new Offline(id, whyOffline(id)));
+                }
+            }
+        });
         // Read last, so that a replica that has applied this index has all of the records and markers.
         var index = new AtomicLong();
         group.states().betweenEntries(() -> index.set(group.states().lastApplied()));
-        return new Applied(index.get(), extents);
+        return new Applied(index.get(), extents, offline);
     }
 
-    private ReplicaQuery.Extent extent(PartitionId id, PartitionState state) {
+    private String whyOffline(PartitionId id) {
+        return "its replica is offline: "
+                + groups.replicas().offline().problem(id).orElse("it has no log");
+    }
+
+    /** Lets the peer repeat its request for as long as this replica is catching up. */
+    private static void awaitApplied(RaftGroupMember<?> group, long index) throws IOException {
+        var states = group.states();
+        long before = states.lastApplied();
+        try {
+            states.appliedIndex().reached(index).get(HASH_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(
+                    states.lastApplied() > before
+                            ? PolledTasks.IN_PROGRESS
+                            : "entry " + index + " is not applied on this node yet",
+                    e);
+        }
+    }
+
+    private static ReplicaQuery.Extent extent(PartitionId id, PartitionState state, long stable) {
         long start = state.startOffset();
-        long stable =
-                groups.replicas().online(id).map(ReplicaLog::lastStableOffset).orElse(start);
         return ReplicaQuery.Extent.of(
                 id, new LogDigest.Range(start, start, Math.clamp(stable, start, state.endOffset()), state.endOffset()));
     }
@@ -109,15 +140,7 @@ public final class ReplicaHashes {
      * @throws IOException also if reading them takes long; it continues, and the same query then gets the result
      */
     public Hashes hash(RaftGroupMember<?> group, ReplicaQuery.Hash query) throws IOException {
-        var states = group.states();
-        try {
-            states.appliedIndex().reached(query.index()).get(APPLY_WAIT_S, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("entry " + query.index() + " is not applied on this node yet", e);
-        }
+        awaitApplied(group, query.index());
         if (!(group instanceof DataGroupMember data)) {
             var newest = groups.metadata().machine().newest();
             var bytes = RecordJson.toBytes(new Events(
@@ -163,10 +186,7 @@ public final class ReplicaHashes {
     private Hashed hashRange(DataGroupMember group, ReplicaQuery.Extent extent, BooleanSupplier abandoned) {
         var id = extent.partitionId();
         try {
-            var log = groups.replicas()
-                    .online(id)
-                    .orElseThrow(() -> new IOException("its replica is offline: "
-                            + groups.replicas().offline().problem(id).orElse("it has no log")));
+            var log = groups.replicas().online(id).orElseThrow(() -> new IOException(whyOffline(id)));
             log.inspect();
             group.states()
                     .betweenEntries(

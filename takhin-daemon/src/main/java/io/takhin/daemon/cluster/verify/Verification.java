@@ -10,12 +10,11 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Applied;
-import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashed;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashes;
 import io.takhin.daemon.port.NodeTime;
-import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,19 +29,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Compares the replicas of every group: the leader reports what it has applied, and each replica, including the
- * leader's, hashes exactly that. Blocks the caller; records can be written meanwhile.
+ * Compares the replicas of every Raft group. Blocks the caller; records can be written meanwhile.
+ *
+ * <p>Replicas pass if and only if a client would read the same from each at one applied index. Lag and load only delay
+ * the result. Of replicas that differ, it names those outside the majority, or all if there is none. The leader only
+ * provides the lowest index to compare at.
  */
 public final class Verification {
 
-    /** Maximum number of attempts for a Raft group whose metadata changes, or whose nodes do not answer. */
+    /** Maximum number of attempts for a Raft group whose nodes do not answer. */
     private static final int TRIES = 5;
 
     /** How long a group is compared again while it has no leader or its members are changing. */
@@ -138,8 +139,6 @@ public final class Verification {
         return group.replicas().stream().allMatch(ClusterVerify.Replica::same);
     }
 
-    private record Answer(List<Hashed> hashes, long index, String problem) {}
-
     /**
      * An attempt that has found damage is final: the replica would be repaired during the next one, and not reported.
      */
@@ -148,83 +147,91 @@ public final class Verification {
     private Attempt verify(LocatedRaftGroup group, long deadline) {
         var leader = group.leader()
                 .orElseThrow(() -> TakhinException.of(ErrorCode.NO_LEADER, group.name() + " has no leader"));
-        var applied = applied(group, leader, deadline);
-        return applied.extents().isEmpty()
-                ? new Attempt(compareState(group, leader, applied.index(), deadline), false)
-                : comparePartitions(group, leader, applied, deadline);
+        long index = applied(group, leader, deadline).index();
+        var members = new Members(group, deadline);
+        if (group.name().equals(RaftGroupIds.METADATA)) {
+            return new Attempt(members.withSilent(MetadataComparison.run(group.name(), members, index)), false);
+        }
+        var comparison = new PartitionComparison(members, names);
+        var verified = members.withSilent(comparison.run(group.name(), index));
+        return new Attempt(verified, comparison.hasProblems());
     }
 
-    private Attempt comparePartitions(LocatedRaftGroup group, RaftMember leader, Applied first, long deadline) {
-        var comparison = new PartitionComparison(leader.id(), first.extents(), names);
-        var silent = new HashMap<Integer, ClusterVerify.Replica>();
-        for (var applied = first; ; applied = applied(group, leader, deadline)) {
-            var extents = comparison.next(applied.extents());
-            var answers = answers(group, new ReplicaQuery.Hash(applied.index(), extents), deadline);
-            answers.forEach((node, answer) -> {
-                if (!answer.problem.isEmpty()) {
-                    silent.put(node, ClusterVerify.Replica.of(node, "", List.of(answer.problem)));
+    /** Sends the requests of one attempt. */
+    private final class Members implements ComparedReplicas {
+        private final LocatedRaftGroup group;
+        private final long deadline;
+
+        /** Why nodes have not answered. */
+        private final Map<Integer, String> silent = new HashMap<>();
+
+        Members(LocatedRaftGroup group, long deadline) {
+            this.group = group;
+            this.deadline = deadline;
+        }
+
+        @Override
+        public Map<Integer, Applied> applied(long index) {
+            // A node that hangs must leave time to compare the others.
+            return answers(
+                    new ReplicaQuery.Extents(index),
+                    Applied.class,
+                    deadline - left(deadline).toNanos() / 2);
+        }
+
+        @Override
+        public Map<Integer, Hashes> hashes(ReplicaQuery.Hash query) {
+            return answers(query, Hashes.class, deadline);
+        }
+
+        @Override
+        public boolean isLate() {
+            return Verification.this.isLate(deadline);
+        }
+
+        private <T extends Record> Map<Integer, T> answers(ReplicaQuery query, Class<T> type, long until) {
+            var pending = new TreeMap<Integer, CompletableFuture<byte[]>>();
+            for (var peer : group.members()) {
+                if (!silent.containsKey(peer.id())) {
+                    pending.put(peer.id(), repeated(peers.time(), () -> peers.query(group.id(), peer, query), until));
+                }
+            }
+            var answers = new TreeMap<Integer, T>();
+            pending.forEach((node, answer) -> {
+                try {
+                    answers.put(
+                            node,
+                            RecordJson.read(peers.time().get(answer, left(until)), type, RecordJson.Unknown.IGNORE));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    silent.put(node, "interrupted");
+                } catch (ExecutionException e) {
+                    silent.put(
+                            node,
+                            "it did not answer: "
+                                    + Objects.requireNonNullElse(e.getCause(), e)
+                                            .getMessage());
+                } catch (TimeoutException e) {
+                    silent.put(node, "it did not answer in time");
                 }
             });
-            answers.keySet().removeAll(silent.keySet());
-            for (int n = 0; n < extents.size(); n++) {
-                var results = new HashMap<Integer, Hashed>();
-                for (var answer : answers.entrySet()) {
-                    results.put(answer.getKey(), answer.getValue().hashes.get(n));
-                }
-                comparison.add(extents.get(n).partitionId(), results);
-            }
-            if (comparison.isDecided() || isLate(deadline)) {
-                var replicas = group.members().stream()
-                        .map(RaftMember::id)
-                        .sorted()
-                        .map(node -> silent.getOrDefault(node, comparison.replica(node)))
-                        .toList();
-                return new Attempt(
-                        new ClusterVerify.Verified(group.name(), first.index(), comparison.bytes(), replicas),
-                        comparison.hasProblems() && !silent.containsKey(leader.id()));
-            }
+            return answers;
         }
-    }
 
-    /** Compares the metadata, or a data group without partitions. */
-    private ClusterVerify.Verified compareState(LocatedRaftGroup group, RaftMember leader, long index, long deadline) {
-        var answers = answers(group, new ReplicaQuery.Hash(index, List.of()), deadline);
-        var reference = answers.getOrDefault(leader.id(), nothing("the leader changed"));
-        var replicas = new ArrayList<ClusterVerify.Replica>();
-        answers.forEach((node, answer) -> replicas.add(ClusterVerify.Replica.of(
-                node, digest(answer).map(LogDigest::hash).orElse(""), problems(answer, reference))));
-        return new ClusterVerify.Verified(
-                group.name(), index, digest(reference).map(LogDigest::bytes).orElse(0L), replicas);
-    }
-
-    private static Optional<LogDigest> digest(Answer answer) {
-        return answer.hashes.stream().findFirst().map(Hashed::digest);
-    }
-
-    private static List<String> problems(Answer answer, Answer reference) {
-        if (!answer.problem.isEmpty()) {
-            return List.of(answer.problem);
+        /** Completes a result with the nodes that have not answered. */
+        ClusterVerify.Verified withSilent(ClusterVerify.Verified verified) {
+            var all = new TreeMap<Integer, ClusterVerify.Replica>();
+            verified.replicas().forEach(replica -> all.put(Integer.valueOf(replica.node()), replica));
+            silent.forEach((node, problem) -> all.put(node, ClusterVerify.Replica.of(node, "", List.of(problem))));
+            return new ClusterVerify.Verified(
+                    verified.group(), verified.index(), verified.bytes(), List.copyOf(all.values()));
         }
-        if (!reference.problem.isEmpty()) {
-            return List.of("there is no hash of the leader to compare with");
-        }
-        if (answer.index != reference.index) {
-            return List.of("it advanced to entry " + answer.index + " during the comparison");
-        }
-        return answer.hashes.equals(reference.hashes) ? List.of() : List.of("the metadata differs");
-    }
-
-    private Map<Integer, Answer> answers(LocatedRaftGroup group, ReplicaQuery.Hash query, long deadline) {
-        var pending = new HashMap<Integer, CompletableFuture<Answer>>();
-        group.members().forEach(peer -> pending.put(peer.id(), query(group, peer, query, deadline)));
-        var answers = new TreeMap<Integer, Answer>();
-        pending.forEach((node, answer) -> answers.put(node, await(answer, deadline)));
-        return answers;
     }
 
     private Applied applied(LocatedRaftGroup group, RaftMember leader, long deadline) {
         try {
-            var answer = peers.time().get(peers.query(group.id(), leader, new ReplicaQuery.Extents()), left(deadline));
+            var answer =
+                    peers.time().get(peers.query(group.id(), leader, new ReplicaQuery.Extents(-1)), left(deadline));
             return RecordJson.read(answer, Applied.class, RecordJson.Unknown.IGNORE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -241,21 +248,6 @@ public final class Verification {
         return new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the leader did not answer in time"), e);
     }
 
-    private CompletableFuture<Answer> query(
-            LocatedRaftGroup group, RaftMember peer, ReplicaQuery.Hash query, long deadline) {
-        return repeated(peers.time(), () -> peers.query(group.id(), peer, query), deadline)
-                .handle((bytes, failure) -> {
-                    if (failure != null) {
-                        var cause = failure instanceof CompletionException
-                                ? Objects.requireNonNullElse(failure.getCause(), failure)
-                                : failure;
-                        return nothing("it did not answer: " + cause.getMessage());
-                    }
-                    var hashes = RecordJson.read(bytes, Hashes.class, RecordJson.Unknown.IGNORE);
-                    return new Answer(hashes.hashes(), hashes.index(), "");
-                });
-    }
-
     /** Repeats a request until the deadline for as long as the replica says that it is still reading. */
     static <T> CompletableFuture<T> repeated(NodeTime time, Supplier<CompletableFuture<T>> request, long deadline) {
         return request.get()
@@ -267,29 +259,14 @@ public final class Verification {
                         time.after(Duration.ZERO));
     }
 
-    private static Answer nothing(String problem) {
-        return new Answer(List.of(), -1, problem);
-    }
-
     private Duration left(long deadline) {
         return Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()));
     }
 
-    private Answer await(CompletableFuture<Answer> answer, long deadline) {
-        try {
-            return peers.time().get(answer, left(deadline));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return nothing("interrupted");
-        } catch (ExecutionException | TimeoutException e) {
-            return nothing("it did not answer in time");
-        }
-    }
-
     /** Serves the requests of the node that runs a comparison. */
     public static byte[] answer(ReplicaHashes hashes, RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
-        if (query instanceof ReplicaQuery.Extents) {
-            return RecordJson.toBytes(hashes.applied(group));
+        if (query instanceof ReplicaQuery.Extents(var index)) {
+            return RecordJson.toBytes(hashes.applied(group, index));
         }
         if (query instanceof ReplicaQuery.Hash hash) {
             return RecordJson.toBytes(hashes.hash(group, hash));

@@ -40,13 +40,6 @@ public final class LogHasher {
         } catch (RangeScan.GoneException e) {
             return Optional.empty();
         }
-        long stable = log.lastStableOffset();
-        // It can be compared only while the log has not changed since the range was taken.
-        if (stable != range.stableOffset()
-                && log.startOffset() == range.startOffset()
-                && log.endOffset() == range.endOffset()) {
-            batches.digest.update(ByteBuffer.allocate(Long.BYTES).putLong(0, stable));
-        }
         return Optional.of(new LogDigest(
                 HexFormat.of().formatHex(batches.digest.digest(), 0, HASH_BYTES),
                 batches.bytes,

@@ -78,7 +78,7 @@ class NodeFormatsTest {
             new ReplicaQuery.Join("c", 2, 4, 1, 5, null),
             new ReplicaQuery.Admit("k", 2, 3, "i"),
             new ReplicaQuery.OnPartition(TOPIC, 1, new PartitionQuery.Status()),
-            new ReplicaQuery.Extents(),
+            new ReplicaQuery.Extents(7),
             new ReplicaQuery.Hash(7, List.of(new ReplicaQuery.Extent(TOPIC, 1, 2, 3, null, null))),
             new ReplicaQuery.TakeSnapshot(7),
             new ReplicaQuery.ReleaseLog(),

@@ -189,19 +189,4 @@ class LogHasherTest {
         assertEquals(aborted, exact(log(record, marker(2, 5, false)), 1, 2, 2));
         assertNotEquals(aborted, exact(log(record, marker(2, 5, true)), 1, 2, 2));
     }
-
-    @Test
-    void noticesATransactionThatIsOpenOnOnlyOneReplica() throws IOException {
-        // Given
-        var record = batch(2, -1, "a", "v");
-        var open = log(batch(0, 5, "a", "v"), record);
-        var ended = log(batch(0, 5, "a", "v"), marker(1, 5, true), record);
-
-        // When
-        open.trimTo(2);
-        ended.trimTo(2);
-
-        // Then
-        assertNotEquals(exact(open, 2, 2, 3), exact(ended, 2, 2, 3));
-    }
 }

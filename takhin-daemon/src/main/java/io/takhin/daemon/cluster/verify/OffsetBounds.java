@@ -1,0 +1,53 @@
+package io.takhin.daemon.cluster.verify;
+
+import io.takhin.daemon.port.log.LogDigest.Range;
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * The offsets of a replica at or before a log index, and at or after it. Offsets never decrease, so those at the index
+ * lie in between.
+ */
+record OffsetBounds(Range before, Range after) {
+
+    /** The offsets of a deleted or released partition, which follow all others. */
+    static final Range GONE = new Range(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** Whether two replicas can have had the same offsets at the index. */
+    boolean overlaps(OffsetBounds other) {
+        return reaches(other.before) && other.reaches(before);
+    }
+
+    private boolean reaches(Range range) {
+        return after.startOffset() >= range.startOffset()
+                && after.stableOffset() >= range.stableOffset()
+                && after.endOffset() >= range.endOffset();
+    }
+
+    /**
+     * The range that all replicas have; empty unless equal hashes of it prove them equal. If appends hide that a
+     * replica ended earlier than another, it has other records in this range.
+     */
+    static Optional<Range> common(Collection<OffsetBounds> all, long exactOffset) {
+        long start = 0;
+        long stable = Long.MAX_VALUE;
+        long end = Long.MAX_VALUE;
+        boolean grows = false;
+        boolean trimmed = false;
+        for (var bounds : all) {
+            if (!all.stream().allMatch(bounds::overlaps)) {
+                return Optional.empty();
+            }
+            start = Math.max(start, bounds.after.startOffset());
+            stable = Math.min(stable, bounds.after.stableOffset());
+            end = Math.min(end, bounds.after.endOffset());
+            trimmed |= bounds.before.startOffset() != bounds.after.startOffset();
+            grows |= bounds.before.endOffset() != bounds.after.endOffset();
+        }
+        stable = Math.max(start, stable);
+        // A trim also advances a last stable offset that an open transaction holds back.
+        return (start >= end && grows) || (start == stable && trimmed)
+                ? Optional.empty()
+                : Optional.of(new Range(start, Math.clamp(exactOffset, start, stable), stable, end));
+    }
+}
