@@ -268,15 +268,10 @@ class PermissionsIT {
                         return stream.opened().toString();
                     }
                 }));
-        all.put(
-                "consume",
-                () -> answer(() -> {
-                    var start = OffsetSpec.parse("start");
-                    var request = new ConsumeRequest(topics, List.of(), start, OffsetSpec.parse("end"), false, false);
-                    try (var stream = client.consume(request, TIMEOUT)) {
-                        return stream.opened().toString();
-                    }
-                }));
+        var read =
+                new ConsumeRequest(topics, List.of(), OffsetSpec.parse("start"), OffsetSpec.parse("end"), false, false);
+        all.put("consume", () -> consume(client, read));
+        all.put("consume (backup)", () -> consume(client, read.forBackup()));
         all.put(
                 "watch",
                 () -> answer(() -> {
@@ -328,6 +323,14 @@ class PermissionsIT {
     private static Answer send(HttpClient http, HttpRequest.Builder request) throws IOException, InterruptedException {
         var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         return new Answer(response.statusCode() == ErrorCode.UNAUTHORIZED.httpStatus(), response.body());
+    }
+
+    private static Answer consume(AdminClient client, ConsumeRequest request) {
+        return answer(() -> {
+            try (var stream = client.consume(request, TIMEOUT)) {
+                return stream.opened().toString();
+            }
+        });
     }
 
     private static Answer answer(Supplier<String> call) {

@@ -33,7 +33,7 @@ public record ConsumeRequest(
         Search search,
 
         @Doc("Whether the stream is part of a backup: it reports expired tombstones and markers, and no more expire"
-                + " for a minute after each read.")
+                + " for a minute after each read. Needs alter on the cluster.")
         @Nullable
         Boolean backup) {
 

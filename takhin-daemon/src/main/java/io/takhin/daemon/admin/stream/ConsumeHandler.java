@@ -63,7 +63,13 @@ final class ConsumeHandler implements Streams.StreamHandler {
         var call = Requests.call(exchange);
         var request = Requests.opening(exchange, ConsumeRequest.class, memory.requests());
         check(request);
-        var access = new StreamAccess(permits, current -> current.requireTopics(Acl.Operation.READ, request.topics()));
+        var access = new StreamAccess(permits, current -> {
+            current.requireTopics(Acl.Operation.READ, request.topics());
+            if (Boolean.TRUE.equals(request.backup())) {
+                // It delays the expiry of tombstones for all clients.
+                current.requireCluster(Acl.Operation.ALTER);
+            }
+        });
         var search = Optional.ofNullable(request.search());
         var matcher = search.map(wanted -> new RecordMatcher(wanted.filter()));
         if (!slots.tryAcquire()) {
