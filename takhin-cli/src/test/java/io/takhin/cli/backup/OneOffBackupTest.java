@@ -13,6 +13,7 @@ import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.record.Expirations;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.ObjectStores;
 import java.io.IOException;
@@ -47,6 +48,24 @@ class OneOffBackupTest {
         backup = Files.createDirectory(directory.resolve("backup"));
         store = ObjectStores.open(backup);
         List.of("a", "b", "c").forEach(value -> cluster.write("orders", value));
+    }
+
+    @Test
+    void failsInsteadOfStartingOverForeverIfReplicasWereCompactedDifferently() throws IOException {
+        // Given: the first 100 reads alternate between replicas that lack different tombstones
+        cluster.compact("orders", 1);
+        var reads = new AtomicInteger();
+        cluster.expirations = () -> new Expirations(3, Math.min(reads.incrementAndGet(), 100) % 2);
+
+        // When
+        var failure = assertThrows(Exception.class, this::create);
+
+        // Then
+        assertTrue(failure.toString().contains("keep expiring while it is copied"), failure::toString);
+        assertEquals(ExitCode.NOT_FOUND, verify());
+        reads.set(100);
+        create();
+        assertEquals(ExitCode.OK, verify());
     }
 
     @Test

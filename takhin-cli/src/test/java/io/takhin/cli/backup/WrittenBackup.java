@@ -34,7 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
@@ -50,6 +53,9 @@ final class WrittenBackup implements ClusterSource {
 
     /** Runs before each upload. */
     Runnable beforeUpload = () -> {};
+
+    /** What the replica that serves an upload lacks. */
+    Supplier<Expirations> expirations = () -> Expirations.NONE;
 
     private final Path directory;
     private final Map<String, TopicId> ids = new TreeMap<>();
@@ -92,6 +98,14 @@ final class WrittenBackup implements ClusterSource {
 
     void write(String topic, String value) {
         write(topic, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Removes the record of a batch, as compaction does. */
+    void compact(String topic, int offset) {
+        var empty = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+        DefaultRecordBatch.writeEmptyHeader(
+                empty, (byte) 2, -1, (short) -1, -1, offset, offset, 0, TimestampType.CREATE_TIME, 0, false, false);
+        logs.get(ids.get(topic)).set(offset, empty.flip());
     }
 
     void restartChain() {
@@ -168,7 +182,7 @@ final class WrittenBackup implements ClusterSource {
                 from == upload.to() ? ByteBuffer.allocate(0) : log.get(from).duplicate(),
                 false,
                 previous,
-                Expirations.NONE);
+                expirations.get());
     }
 
     @Override
