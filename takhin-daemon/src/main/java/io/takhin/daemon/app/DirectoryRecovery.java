@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.recover.SurvivingDirectories;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.security.NodeCertificates;
+import io.takhin.daemon.storage.StoredLogs;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,10 +100,13 @@ public final class DirectoryRecovery {
                 if (!nodes.isEmpty()) {
                     requireComparable(nodes.getFirst(), path, identity);
                 }
-                var found = node.groups();
                 // If the replicas are distributed, the other survivors keep their data groups, so their entries are not
                 // lost.
-                groups.put(identity.nodeId(), node.isPlaced() ? found.subList(0, 1) : found);
+                boolean placed = node.isPlaced();
+                var found = placed
+                        ? node.groups()
+                        : node.groups(new StoredLogs(directory.path().resolve("logs"))::isIntact);
+                groups.put(identity.nodeId(), placed ? found.subList(0, 1) : found);
                 nodes.add(new Node(
                         path,
                         identity.nodeId(),

@@ -36,15 +36,12 @@ record StoreParts(
 
     /** The directory that contains those of a topic's partitions. */
     Path directory(TopicState topic) {
-        return options.directory().resolve(topic.id().toString());
+        return new StoredLogs(options.directory()).directory(topic);
     }
 
     /** A new handle of a partition's files. */
     LogFiles files(TopicState topic, PartitionId id) {
         return new LogFiles(
-                id,
-                directory(topic).resolve(topic.name() + "-" + id.partition()),
-                trash,
-                found -> damage.report(id, found));
+                id, new StoredLogs(options.directory()).directory(topic, id), trash, found -> damage.report(id, found));
     }
 }

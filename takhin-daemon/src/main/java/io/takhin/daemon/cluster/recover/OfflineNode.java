@@ -4,6 +4,7 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.membership.RemovedMark;
@@ -13,6 +14,9 @@ import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
@@ -77,18 +81,43 @@ public final class OfflineNode {
         return identity;
     }
 
-    /** The state of each group, metadata first. */
+    /** Reads partition logs. */
+    @FunctionalInterface
+    public interface LogCheck {
+        /** Whether a log has the records of a range. */
+        boolean isIntact(TopicState topic, PartitionId id, OffsetRange range) throws IOException;
+    }
+
+    /** The state of each group, metadata first, with only the damage of partitions that the node had noticed. */
     public List<OfflineRaftGroup> groups() throws IOException {
+        return groups((_, _, _) -> true);
+    }
+
+    /** The same after a check of the records in the newest snapshots. Later ones are in the Raft logs. */
+    public List<OfflineRaftGroup> groups(LogCheck logs) throws IOException {
         var ids = ids(identity);
         var groups = new ArrayList<OfflineRaftGroup>();
         for (var id : ids.all().toList()) {
             var snapshot = newest(ids.name(id));
-            var incomplete = snapshot.filter(_ -> !id.equals(ids.metadata()))
-                    .map(newest -> DataGroup.read(newest.body()).incompleteNames())
-                    .orElse(List.of());
+            var incomplete = snapshot.isEmpty() || id.equals(ids.metadata())
+                    ? List.<String>of()
+                    : incomplete(DataGroup.read(snapshot.get().body()), logs);
             groups.add(describe(ids.name(id), log(id), snapshot.map(Snapshot::at), incomplete));
         }
         return groups;
+    }
+
+    private static List<String> incomplete(DataSnapshot snapshot, LogCheck logs) throws IOException {
+        var image = snapshot.image();
+        var noticed = snapshot.incomplete();
+        var names = new ArrayList<String>();
+        for (var id : image.partitions().toList()) {
+            var topic = image.topic(id.topicId()).orElseThrow().topic();
+            if (noticed.contains(id) || !logs.isIntact(topic, id, OffsetRange.of(image.partition(id)))) {
+                names.add(topic.name() + "-" + id.partition());
+            }
+        }
+        return names;
     }
 
     private static OfflineRaftGroup describe(

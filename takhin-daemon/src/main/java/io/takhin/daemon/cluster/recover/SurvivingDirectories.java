@@ -25,7 +25,9 @@ public final class SurvivingDirectories {
             int leading = (int)
                     node.getValue().stream().filter(group -> !isBehind(group)).count();
             // The groups in which a damaged node is ahead may differ only by an election.
-            if (node.getValue().stream().anyMatch(group -> group.doubt() != null && isBehind(group))) {
+            if (node.getValue().stream()
+                    .anyMatch(group ->
+                            (group.doubt() != null || !group.incomplete().isEmpty()) && isBehind(group))) {
                 leading = 0;
             }
             if (leading > most) {

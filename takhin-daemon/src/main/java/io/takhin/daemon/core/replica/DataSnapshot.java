@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -149,18 +148,10 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
 
     /** The partitions whose logs lack records on the node that wrote the snapshot. */
     public Set<PartitionId> incomplete() {
-        return incomplete((topic, partition) -> topic.partition(partition)).collect(Collectors.toSet());
-    }
-
-    /** The same, as {@code TOPIC-PARTITION}. */
-    public List<String> incompleteNames() {
-        return incomplete((topic, partition) -> topic.name() + "-" + partition).toList();
-    }
-
-    private <T> Stream<T> incomplete(BiFunction<TopicState, Integer, T> form) {
         return topics.stream()
                 .flatMap(topic -> topic.partitions.stream()
                         .filter(partition -> Boolean.TRUE.equals(partition.incomplete))
-                        .map(partition -> form.apply(topic.topic, partition.partition)));
+                        .map(partition -> topic.topic.partition(partition.partition)))
+                .collect(Collectors.toSet());
     }
 }

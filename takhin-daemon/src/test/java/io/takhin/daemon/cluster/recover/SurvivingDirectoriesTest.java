@@ -35,4 +35,19 @@ class SurvivingDirectoriesTest {
         assertEquals(OptionalInt.of(2), nodes.best());
         assertEquals(List.of("data-0: records of orders-3, which node 1 lacks"), nodes.lostWith(1));
     }
+
+    @Test
+    void prefersAllRecordsToALaterElectionInAnotherRaftGroup() {
+        // Given
+        var later = new OfflineRaftGroup("metadata", 3, 3, 8, 7, List.of(), List.of(), List.of(), null);
+        var earlier = new OfflineRaftGroup("metadata", 2, 2, 7, 7, List.of(), List.of(), List.of(), null);
+        var nodes = new SurvivingDirectories(Map.of(
+                1,
+                List.of(later, log(4, 10, "orders-3").getFirst()),
+                2,
+                List.of(earlier, log(4, 10).getFirst())));
+
+        // Then
+        assertEquals(OptionalInt.of(2), nodes.best());
+    }
 }
