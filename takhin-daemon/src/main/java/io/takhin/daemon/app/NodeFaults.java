@@ -2,9 +2,11 @@ package io.takhin.daemon.app;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.storage.DiskLogStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +57,7 @@ final class NodeFaults implements FaultHandler {
     private final AtomicLong repairs = new AtomicLong();
     private volatile Supplier<Map<PartitionId, String>> damage = Map::of;
     private volatile Supplier<Optional<String>> lostLogs = Optional::empty;
+    private volatile Predicate<TopicId> topicExists = _ -> true;
     private volatile @Nullable Limits limits;
     private final CompletableFuture<End> end = new CompletableFuture<>();
 
@@ -144,6 +148,11 @@ final class NodeFaults implements FaultHandler {
         end.complete(End.REMOVED);
     }
 
+    /** Omits the logs of deleted topics from the health. In a cluster, they stay open until the next snapshot. */
+    void watchTopics(Predicate<TopicId> exists) {
+        topicExists = exists;
+    }
+
     /** Sets the sources of logs that can't be compacted, and of damaged logs that are not repaired, for the health. */
     void watchLogs(DiskLogStore logs) {
         compaction = logs::compactionProblems;
@@ -228,7 +237,7 @@ final class NodeFaults implements FaultHandler {
                     replaced.count == 1 ? replaced.last : replaced.count + " repairs, last: " + replaced.last));
         }
         raftDamage.forEach(text -> reasons.add(new Health.Reason("raft-file-damaged", text)));
-        addFirst(reasons, "log-damaged", damage.get());
+        addFirst(reasons, NodeCondition.Problem.LOG_DAMAGED, damage.get());
         var entries = skipped;
         if (entries.count > 0) {
             reasons.add(new Health.Reason(
@@ -255,8 +264,12 @@ final class NodeFaults implements FaultHandler {
         return reasons;
     }
 
-    private static void addFirst(List<Health.Reason> reasons, String code, Map<PartitionId, String> logs) {
-        logs.values().stream()
+    private void addFirst(List<Health.Reason> reasons, String code, Map<PartitionId, String> problems) {
+        var logs = problems.entrySet().stream()
+                .filter(log -> topicExists.test(log.getKey().topicId()))
+                .map(Map.Entry::getValue)
+                .toList();
+        logs.stream()
                 .min(Comparator.naturalOrder())
                 .ifPresent(first -> reasons.add(
                         new Health.Reason(code, logs.size() == 1 ? first : logs.size() + " logs, first " + first)));

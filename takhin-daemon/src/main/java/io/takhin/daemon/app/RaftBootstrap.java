@@ -110,7 +110,9 @@ final class RaftBootstrap implements AutoCloseable {
         faults.watchLogs(logs);
         var given = port(options);
         port = null;
-        return BackendStart.open(options, ports, given, progress);
+        var backend = BackendStart.open(options, ports, given, progress);
+        faults.watchTopics(id -> backend.metadata().topic(id).isPresent());
+        return backend;
     }
 
     @Override

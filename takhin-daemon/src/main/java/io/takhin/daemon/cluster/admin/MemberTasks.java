@@ -63,7 +63,7 @@ public final class MemberTasks implements TopicChanges.Placement {
 
     private final NodeTime time;
     private final RaftOptions options;
-    private final RaftPorts ports;
+    final RaftPorts ports;
     private final RaftGroups groups;
     private final PeerRegistry registry;
     private final OwnStatus own;

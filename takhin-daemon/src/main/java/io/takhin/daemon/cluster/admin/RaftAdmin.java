@@ -77,6 +77,7 @@ public final class RaftAdmin implements ClusterAdmin {
                 groups.metadata(),
                 groups.signals(),
                 monitor,
+                tasks.ports.condition(),
                 joinClient,
                 metadata,
                 tasks.lag,

@@ -15,6 +15,7 @@ import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
+import io.takhin.daemon.port.NodeCondition;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes the members: checks a request against the current membership, stores the change in the metadata, and waits
@@ -31,6 +33,7 @@ public record MembershipRequests(
         RaftGroupMember<?> group,
         Signals signals,
         MemberMonitor monitor,
+        Supplier<NodeCondition> ownCondition,
         JoinClient joinClient,
         MetadataClient metadata,
         FollowerLag lag,
@@ -120,6 +123,10 @@ public record MembershipRequests(
                 plan.refuseLastCopy(id -> monitor.alive(id) && monitor.hasAllReplicas(id));
             }
         }
+        if (before.voters().size() == 1
+                && plan.steps().stream().anyMatch(step -> step.voters().size() > 1)) {
+            refuseDamage(plan, before.voters().getFirst().id());
+        }
         for (var node : plan.joining()) {
             if (joinClient.check(node, left(deadline))) {
                 emptying.refuseFormerReplicas(node.id());
@@ -149,6 +156,28 @@ public record MembershipRequests(
                 how.continuesAfterDeadline ? 0 : rollbackAt(left(deadline)));
         metadata.command(new MetadataCommand.StartChange(change, control.last()), left(deadline));
         return follow(change.id(), forecast, deadline);
+    }
+
+    /** With a second voter, a damaged log would go offline and wait for a copy that does not exist. */
+    private void refuseDamage(MembershipPlan plan, int voter) {
+        var damage = damage(voter);
+        if (damage.isPresent()) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            plan.what() + " would take a damaged partition offline: "
+                                    + damage.get().text())
+                    .withHint("run takhin recover partition first");
+        }
+    }
+
+    private Optional<NodeCondition.Problem> damage(int node) {
+        var condition = node == group.nodeId()
+                ? Optional.of(ownCondition.get())
+                : monitor.status(node).map(NodeStatus::condition);
+        return condition.stream()
+                .flatMap(known -> known.problems().stream())
+                .filter(problem -> problem.code().equals(NodeCondition.Problem.LOG_DAMAGED))
+                .findFirst();
     }
 
     /**

@@ -1,0 +1,128 @@
+package io.takhin.daemon.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.member.ClusterVerify;
+import io.takhin.common.admin.member.MembersAdd;
+import io.takhin.common.admin.topic.TopicDelete;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an operator's commands make of a damaged partition whose records are in a snapshot. */
+@Tag("long")
+class DamagedPartitionIT {
+
+    @TempDir
+    private Path directory;
+
+    private EmbeddedCluster cluster;
+
+    @BeforeEach
+    void write() throws Exception {
+        cluster = new EmbeddedCluster(directory, 1);
+        cluster.form();
+        new AcknowledgedWrites(cluster).write(0);
+        cluster.snapshot();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        cluster.close();
+    }
+
+    @Test
+    void anInspectionFindsDamageThatTheNodeHasNotNoticed() throws IOException {
+        // Given
+        cluster.stop(1);
+        for (var file : List.of(segment(), segment().resolveSibling("manifest"))) {
+            var intact = Files.readAllBytes(file);
+
+            // When
+            flip(file);
+            var flipped = lost();
+            Files.write(file, Arrays.copyOf(intact, intact.length / 2));
+            var cut = lost();
+            Files.delete(file);
+            var deleted = lost();
+            Files.write(file, intact);
+
+            // Then
+            assertEquals(
+                    Collections.nCopies(3, List.of("data-0: records of topic-0-0, which node 1 lacks")),
+                    List.of(flipped, cut, deleted));
+            assertEquals(List.of(), lost());
+        }
+    }
+
+    @Test
+    void theHealthOmitsItOnceItsTopicIsDeleted() throws IOException {
+        // Given
+        damageNoticeably();
+        // Without a new snapshot, the log stays open.
+        var snapshots = cluster.data(1).resolve("snapshots/data-0");
+        Files.move(snapshots, directory.resolve("moved"));
+        Files.createFile(snapshots);
+
+        // When
+        cluster.call(
+                1, AdminMethods.TOPIC_DELETE, new TopicDelete.Request(List.of(AcknowledgedWrites.TOPIC), false, false));
+
+        // Then
+        assertEquals("", cluster.problems(1, "log-damaged"));
+    }
+
+    @Test
+    void aSecondVoterIsRefused() throws IOException {
+        // Given
+        damageNoticeably();
+        var request = new MembersAdd.Request("2", "127.0.0.1:1", false, false, false);
+
+        // When
+        var refusal = assertThrows(TakhinException.class, () -> cluster.call(1, AdminMethods.MEMBERS_ADD, request));
+
+        // Then
+        assertEquals(ErrorCode.REFUSED, refusal.error().code(), refusal::toString);
+        assertTrue(refusal.error().message().contains("takhin recover partition topic-0 0"), refusal::toString);
+    }
+
+    private List<String> lost() throws IOException {
+        return DirectoryRecovery.inspect(List.of(cluster.data(1))).lost();
+    }
+
+    private void damageNoticeably() throws IOException {
+        flip(segment());
+        assertFalse(cluster.call(1, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
+                .identical());
+        cluster.await("the report", () -> !cluster.problems(1, "log-damaged").isEmpty());
+    }
+
+    private Path segment() throws IOException {
+        try (var files = Files.walk(cluster.data(1).resolve("logs"))) {
+            return files.filter(file -> file.endsWith("topic-0-0/%020d.log".formatted(0)))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static void flip(Path file) throws IOException {
+        var bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes, StandardOpenOption.WRITE);
+    }
+}
