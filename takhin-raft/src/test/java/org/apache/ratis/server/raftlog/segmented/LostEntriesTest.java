@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.raft.LogPosition;
+import io.takhin.raft.RaftMember;
+import io.takhin.raft.RatisForms;
 import io.takhin.raft.file.OfflineLog;
 import io.takhin.raft.file.RaftLogRecovery;
 import io.takhin.raft.loss.LogMark;
@@ -23,25 +25,15 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.impl.SingleServer;
-import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
-import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +42,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs random histories on a real Raft log, with stops, kills and power losses, and with a fault in any one file each
  * time. After the recovery the log has everything that it has acknowledged, or refuses every candidate that lacks any.
+ *
+ * <p>The histories change the members. At every step of a replay or a repair, the configuration that the replica uses
+ * is no older than the newest one that it has ever applied, and it does not campaign while its log lacks that one.
  */
 class LostEntriesTest {
 
@@ -81,6 +76,11 @@ class LostEntriesTest {
     private Random random;
     private Path current;
     private SegmentedRaftLog log;
+    private RaftStorageImpl storage;
+
+    /** The highest index that was ever applied. */
+    private int applied = -1;
+
     private long term = 1;
     private LogPosition snapshot = LogPosition.START;
 
@@ -153,7 +153,7 @@ class LostEntriesTest {
                 assertEquals(acknowledged(), log.guard().last(), what);
                 assertEquals(stop == Stop.TORN_WRITE, log.guard().doubt().isPresent(), what);
             }
-            catchUp();
+            catchUp(what);
         }
         log.close();
     }
@@ -179,25 +179,6 @@ class LostEntriesTest {
                 OfflineLog.read(directory.resolve("raft"), 0, snapshot).doubt().isPresent());
     }
 
-    @Test
-    void aReplayDoesNotBringAnEarlierConfigurationBack() throws IOException {
-        try (var storage = storage()) {
-            // Given
-            var entry = LogEntryProto.newBuilder().setTerm(1).setIndex(9);
-            entry.getConfigurationEntryBuilder().addPeers(SingleServer.PEER.getRaftPeerProto());
-            var newest = entry.build();
-            storage.writeRaftConfiguration(newest);
-
-            // When
-            storage.writeRaftConfiguration(entry.setIndex(0).build());
-
-            // Then
-            assertEquals(
-                    Optional.of(newest),
-                    RaftMeta.read(directory.resolve("raft/current")).configurationEntry());
-        }
-    }
-
     private void check(String what, boolean reported, boolean exact) throws IOException {
         var guard = log.guard();
         assertEquals(term, log.loadMetadata().getTerm(), what);
@@ -213,38 +194,92 @@ class LostEntriesTest {
         }
     }
 
-    private void catchUp() throws IOException {
-        var guard = log.guard();
-        guard.bound(acknowledged());
-        guard.update();
-        assertEquals(guard.last().equals(acknowledged()), guard.doubt().isEmpty());
-        log.append(entries.subList((int) guard.last().index() + 1, entries.size()))
-                .forEach(CompletableFuture::join);
-        guard.update();
-        assertEquals(Optional.empty(), guard.doubt());
+    /** Applies the log again as after a start, while a leader sends the lost entries and kills interrupt it. */
+    private void catchUp(String what) throws IOException {
+        checkConfiguration(what);
+        log.guard().bound(acknowledged());
+        log.guard().update();
+        assertEquals(
+                log.guard().last().equals(acknowledged()), log.guard().doubt().isEmpty());
+        for (int index = (int) snapshot.index() + 1; index < entries.size(); index++) {
+            if (index > log.guard().last().index()) {
+                log.append(List.of(entries.get(index))).forEach(CompletableFuture::join);
+                log.guard().update();
+                if (random.nextInt(20) == 0) {
+                    stop(Stop.KILL);
+                    RaftLogRecovery.run(current, 0, snapshot, directory, false);
+                    open();
+                }
+            }
+            if (index <= applied) {
+                apply(entries.get(index));
+            }
+            checkConfiguration(what + ", at entry " + index);
+        }
+        assertEquals(Optional.empty(), log.guard().doubt());
+    }
+
+    private void checkConfiguration(String what) throws IOException {
+        var newest = configurationAt(applied);
+        assertEquals(newest, RaftMeta.read(current).configurationEntry(), what);
+        // Ratis uses the last one that the log has reached, unless the guard names another.
+        var lost = newest.filter(entry -> entry.getIndex() > log.guard().last().index());
+        assertEquals(lost.map(LogProtoUtils::toRaftConfiguration), log.guard().lostConfiguration(), what);
+        assertFalse(lost.isPresent() && log.guard().mayCampaign(), what);
+    }
+
+    private Optional<LogEntryProto> configurationAt(int index) {
+        return entries.subList(0, index + 1).reversed().stream()
+                .filter(LogEntryProto::hasConfigurationEntry)
+                .findFirst();
+    }
+
+    private void applyUpTo(int index) {
+        while (applied < index) {
+            apply(entries.get(++applied));
+        }
+    }
+
+    private void apply(LogEntryProto entry) {
+        if (entry.hasConfigurationEntry()) {
+            storage.writeRaftConfiguration(entry);
+        }
+    }
+
+    /** Records, or a configuration of one to five voters. */
+    private LogEntryProto nextEntry() {
+        var entry = SegmentFixture.entry(entries.size(), random.nextInt(2000)).toBuilder()
+                .setTerm(term);
+        if (entries.isEmpty() || random.nextInt(4) == 0) {
+            random.ints(1 + random.nextInt(5), 1, 6)
+                    .distinct()
+                    .mapToObj(id -> RatisForms.peer(new RaftMember(id, "127.0.0.1:" + id)))
+                    .forEach(peer -> entry.getConfigurationEntryBuilder().addPeers(peer.getRaftPeerProto()));
+        }
+        return entry.build();
     }
 
     private void step() throws IOException {
         switch (entries.isEmpty() ? -1 : random.nextInt(6)) {
             case 0 -> {
                 log.persistMetadata(RaftStorageMetadata.valueOf(++term, null));
-                entries.subList(random.nextInt((int) snapshot.index() + 1, entries.size() + 1), entries.size())
+                entries.subList(random.nextInt(applied + 1, entries.size() + 1), entries.size())
                         .clear();
                 // A truncation syncs the mark. Truncated entries that return are a conflict as usual in Raft.
                 versions.keySet().removeIf(file -> !file.toString().contains("raft-meta"));
             }
             case 1 -> {
                 int index = random.nextInt((int) Math.max(0, snapshot.index()), entries.size());
+                applyUpTo(index);
                 snapshot = new LogPosition(entries.get(index).getTerm(), index);
                 log.purge(random.nextInt(index + 1)).join();
             }
+            case 2, 3 -> applyUpTo(random.nextInt(applied, entries.size()));
             default -> {}
         }
         int first = entries.size();
         for (int count = 1 + random.nextInt(4); count > 0; count--) {
-            entries.add(SegmentFixture.entry(entries.size(), random.nextInt(2000)).toBuilder()
-                    .setTerm(term)
-                    .build());
+            entries.add(nextEntry());
         }
         log.append(entries.subList(first, entries.size())).forEach(CompletableFuture::join);
         read().forEach((file, bytes) ->
@@ -317,24 +352,10 @@ class LostEntriesTest {
         return all.get(random.nextInt(all.size()));
     }
 
-    private RaftStorageImpl storage() throws IOException {
-        var storage = StorageImplUtils.newRaftStorage(
-                directory.resolve("raft").toFile(),
-                SizeInBytes.valueOf("0"),
-                StartupOption.RECOVER,
-                CorruptionPolicy.EXCEPTION);
-        storage.initialize();
-        return storage;
-    }
-
     private void open() throws IOException {
         versions.clear();
-        var storage = storage();
-        var properties = new RaftProperties();
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("10KB"));
-        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        log = SegmentedRaftLog.newBuilder()
-                .setMemberId(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), RaftGroupId.valueOf(new UUID(1, 2))))
+        storage = SegmentFixture.storage(directory.resolve("raft"));
+        log = SegmentFixture.log(storage)
                 .setStateMachine(new BaseStateMachine() {
                     @Override
                     public SnapshotInfo getLatestSnapshot() {
@@ -342,8 +363,6 @@ class LostEntriesTest {
                     }
                 })
                 .setSnapshotIndexSupplier(() -> snapshot.index())
-                .setStorage(storage)
-                .setProperties(properties)
                 .build();
         log.open(snapshot.index(), _ -> {});
     }

@@ -8,8 +8,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.server.storage.RaftStorageImpl;
+import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
 
@@ -26,6 +36,25 @@ final class SegmentFixture {
     }
 
     private SegmentFixture() {}
+
+    /** Opens or creates the storage of a replica in an existing directory. */
+    static RaftStorageImpl storage(Path directory) throws IOException {
+        var storage = StorageImplUtils.newRaftStorage(
+                directory.toFile(), SizeInBytes.valueOf("0"), StartupOption.RECOVER, CorruptionPolicy.EXCEPTION);
+        storage.initialize();
+        return storage;
+    }
+
+    /** A log without a server, with segments of 10 KB that can be purged at any time. */
+    static SegmentedRaftLog.Builder log(RaftStorageImpl storage) {
+        var properties = new RaftProperties();
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("10KB"));
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+        return SegmentedRaftLog.newBuilder()
+                .setMemberId(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), RaftGroupId.valueOf(new UUID(1, 2))))
+                .setStorage(storage)
+                .setProperties(properties);
+    }
 
     /**
      * Writes the last file of a log, syncing after each entry, and leaves it open as a killed process does.

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -19,19 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorage.StartupOption;
-import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ConcurrentUtils;
-import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +37,6 @@ class SegmentedRaftLogWorkerTest {
 
     private final AtomicInteger synced = new AtomicInteger();
     private final AtomicInteger failures = new AtomicInteger();
-    private RaftStorage storage;
     private SegmentedRaftLog log;
 
     @BeforeEach
@@ -58,17 +46,7 @@ class SegmentedRaftLogWorkerTest {
     }
 
     private void open() throws IOException {
-        storage = StorageImplUtils.newRaftStorage(
-                directory.resolve("raft").toFile(),
-                SizeInBytes.valueOf("0"),
-                StartupOption.RECOVER,
-                CorruptionPolicy.EXCEPTION);
-        storage.initialize();
-        var properties = new RaftProperties();
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("10KB"));
-        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        log = SegmentedRaftLog.newBuilder()
-                .setMemberId(RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), RaftGroupId.valueOf(new UUID(1, 2))))
+        log = SegmentFixture.log(SegmentFixture.storage(directory.resolve("raft")))
                 .setStateMachine(new BaseStateMachine() {
                     @Override
                     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
@@ -76,8 +54,6 @@ class SegmentedRaftLogWorkerTest {
                     }
                 })
                 .setSubmitUpdateCommitEvent(synced::incrementAndGet)
-                .setStorage(storage)
-                .setProperties(properties)
                 .build();
         log.open(-1, _ -> {});
     }
