@@ -40,7 +40,8 @@ public record AddMemberCommand(Clients clients, boolean learner) implements Comm
                                 + " it, waits until it has caught up, and makes it a voter of the metadata and of"
                                 + " every data group. If it has not caught up by the deadline (--timeout), the"
                                 + " change is rolled back and the exit code is 9. A node that is a voter already"
-                                + " is left unchanged.")
+                                + " is left unchanged, unless it has returned with an empty directory: then it is"
+                                + " removed first, with the checks of remove-server.")
                         .example("takhin add-voter 4 db4:7000 --timeout 10m", "allow ten minutes for copying the data");
         return builder.details("Start the new node first, with --raft, an empty directory and no"
                         + " --initial-voters: it then waits to be added.")

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,26 @@ public record ClusterReports(
         boolean vague = error.hint() == null
                 || error.hint().equals(Rejections.WAIT_READY)
                 || error.applied() == Applied.UNKNOWN;
+        var view = state.cluster();
+        if (lacksEntries(view) && (vague || !view.ready())) {
+            return withCause(error, missingEntries(view));
+        }
         return vague && isDataGroupLost() ? withCause(error, DATA_GROUP_LOST) : error;
+    }
+
+    private static boolean lacksEntries(ClusterView view) {
+        return view.problems().stream()
+                .anyMatch(problem -> problem.code().equals(NodeCondition.Problem.LOG_INCOMPLETE));
+    }
+
+    /** Names no files: a node without metadata can't authenticate its clients. */
+    private static String missingEntries(ClusterView view) {
+        return "a Raft group waits because acknowledged entries may be missing; "
+                + view.nodes().stream()
+                        .filter(node -> !node.alive())
+                        .map(node -> "start node " + node.id() + ", which may have them; ")
+                        .collect(Collectors.joining())
+                + "for the details, run on a node: sudo takhin health";
     }
 
     private static AdminError withCause(AdminError error, String cause) {
@@ -174,8 +194,8 @@ public record ClusterReports(
                 reasons.add(new Health.Reason(
                         "node-down",
                         "node " + node.id() + " is unreachable"
-                                // Without a metadata leader nothing can be removed, and another reason says what to do.
-                                + (view.controllerId().isPresent()
+                                // A Raft group without a leader may need this node; another reason says what to do.
+                                + (view.ready() && view.controllerId().isPresent() && !lacksEntries(view)
                                         ? ": " + ReplicaOutlook.startOrRemove(node.id())
                                         : "")));
             } else if (view.silent().contains(node.id())) {

@@ -157,8 +157,8 @@ record CertificateEnrollment(
     }
 
     /**
-     * Requests that the initial voters add this node, which has the cluster's key, and retries until {@code ended}.
-     * They do nothing if it is still a member: it has then lost its data, and must be removed first.
+     * Requests that the initial voters add this node, which has the cluster's key, and retries until {@code ended}. If
+     * it is still a member, it has lost its data, and they remove it first.
      *
      * @param refused receives the message of a member that refuses the node
      */

@@ -236,6 +236,7 @@ final class Daemon implements AutoCloseable {
                             .open(directory.path(), progress::opened);
             var opened = backup.guard(unguarded, rules);
             backend.open(opened);
+            security.requireCertificate(opened.metadata());
             security.follow(opened, kafka.listeners()::closeInvalidLogins);
             LOG.atDebug().log("the backend is open");
             start.awaitReady(opened, directory.path());

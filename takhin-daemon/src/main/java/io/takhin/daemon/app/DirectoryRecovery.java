@@ -253,7 +253,7 @@ public final class DirectoryRecovery {
         return RunningNodes.besides(node, tls(directory));
     }
 
-    private static NodeCertificates tls(Path directory) throws IOException {
+    static NodeCertificates tls(Path directory) throws IOException {
         return NodeCertificates.open(directory, Set.of(), Duration.ofDays(1), InstantSource.system());
     }
 

@@ -9,6 +9,7 @@ import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.recover.OfflineNode;
 import io.takhin.daemon.cluster.recover.OfflineRaftGroup;
+import io.takhin.daemon.security.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +36,13 @@ public final class DirectoryReset {
             "peers.json",
             "groups.json",
             "tls",
+            NodeCertificates.REQUIRED,
             "access-enforced",
             "oidc-keys.json",
             "admin.sock");
 
-    private static final Set<String> BEFORE_JOINING =
-            Set.of(LogsVolume.FILE, "tls", "access-enforced", "oidc-keys.json", "admin.sock");
+    private static final Set<String> BEFORE_JOINING = Set.of(
+            LogsVolume.FILE, "tls", NodeCertificates.REQUIRED, "access-enforced", "oidc-keys.json", "admin.sock");
 
     private static final String RECOVERY_PREFIX = "before-recovery-";
 
@@ -118,12 +120,11 @@ public final class DirectoryReset {
                 true,
                 kept.directory(),
                 List.of(
-                        "if the other voters are no majority, stop them and run takhin recover force on one; otherwise,"
-                                + " against another node, run: takhin remove-server " + id,
-                        "start this node, without raft.initialVoters if that lists no other node; in a cluster with a"
-                                + " key, with --cluster-key-file or --join-file",
-                        "unless it joins by itself, run the command that its health shows: takhin add-voter " + id
-                                + " HOST:PORT",
+                        "start this node, without raft.initialVoters if that lists no other node or the cluster was"
+                            + " recovered by force; in a cluster with a key, with --cluster-key-file or --join-file",
+                        "unless it joins by itself, run against another node: takhin add-voter " + id
+                                + " HOST:PORT. If the other voters are no majority, first stop them and run"
+                                + " takhin recover force on one",
                         "when the cluster is healthy and lacks no records, delete " + kept.directory()
                                 + " and what it links to"));
     }
@@ -141,6 +142,8 @@ public final class DirectoryReset {
     private static void requireOtherNode(Path directory) {
         boolean alone;
         try {
+            // Without a certificate, all nodes would seem to be down.
+            DirectoryRecovery.tls(directory).requireCertificate();
             alone = DirectoryRecovery.runningBesides(OfflineNode.ofAny(directory), directory)
                     .nodes()
                     .isEmpty();

@@ -6,6 +6,7 @@ import io.takhin.common.file.Marker;
 import io.takhin.common.file.StateFile;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.admin.access.AdminSecurity;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.security.SecurityState;
@@ -189,6 +190,17 @@ final class NodeSecurity implements AutoCloseable {
         var _ = backend.onMetadata(_ -> apply(backend.metadata(), changed));
         apply(backend.metadata(), changed);
         Objects.requireNonNull(renewal, "not started").follow(backend);
+    }
+
+    /**
+     * Checks that this node has its certificate, or can issue it again with the CA in this metadata.
+     *
+     * @throws IOException if it would need its peers for that, which refuse it
+     */
+    void requireCertificate(MetadataImage image) throws IOException {
+        if (image.security().ca() == null && !NodeFiles.isOnlyNode(data)) {
+            certificates.requireCertificate();
+        }
     }
 
     /** Must be called when this node has applied the cluster's metadata. */

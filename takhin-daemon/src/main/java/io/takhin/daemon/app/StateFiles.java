@@ -35,7 +35,7 @@ final class StateFiles {
             NodeSecurity.ENFORCED,
             NodeSecurity.PROVIDER_KEYS,
             "tls/" + NodeCertificates.IDENTITY,
-            "tls/" + NodeCertificates.REQUIRED);
+            NodeCertificates.REQUIRED);
 
     private StateFiles() {}
 

@@ -37,6 +37,9 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
         /** The code of a data group that has lost most of its replicas. */
         public static final String QUORUM_LOST = "quorum-lost";
 
+        /** The code of a Raft group that elects no leader, because acknowledged entries may be missing. */
+        public static final String LOG_INCOMPLETE = "raft-log-incomplete";
+
         /** The code of a disk that neither completes nor fails a write. */
         public static final String STALLED = "storage-stalled";
 

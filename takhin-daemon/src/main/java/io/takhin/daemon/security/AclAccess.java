@@ -103,7 +103,8 @@ public final class AclAccess implements AccessControl {
 
     private static TakhinException starting() {
         return TakhinException.of(
-                ErrorCode.NO_LEADER, "this node is starting and has not loaded the cluster's users yet");
+                        ErrorCode.NO_LEADER, "this node is starting and has not loaded the cluster's users yet")
+                .withHint("to see what it waits for, run on its machine: sudo takhin health");
     }
 
     /** Whether permissions are not checked. Throws while the cluster's users are unknown. */

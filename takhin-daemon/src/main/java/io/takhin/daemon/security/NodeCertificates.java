@@ -1,5 +1,6 @@
 package io.takhin.daemon.security;
 
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.file.Marker;
 import io.takhin.common.file.StateFile;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * tls/identity.json  private key, certificate and CA in PEM: one file, so that they always match
- * tls/required       present if the node uses TLS only
+ * tls-required       present if the node uses TLS only; outside that directory, so that its loss is noticed
  * </pre>
  */
 public final class NodeCertificates implements NodeTls {
@@ -42,7 +43,7 @@ public final class NodeCertificates implements NodeTls {
     public static final String IDENTITY = "identity.json";
 
     /** The name of the marker of a node that uses TLS only. */
-    public static final String REQUIRED = "required";
+    public static final String REQUIRED = "tls-required";
 
     private static final Duration CHECK_MAX = Duration.ofSeconds(5);
 
@@ -80,7 +81,7 @@ public final class NodeCertificates implements NodeTls {
                 .map(stored -> current(parse(stored.pem())))
                 .orElse(null);
         certificates.required =
-                Marker.at(certificates.directory.resolve(REQUIRED)).exists();
+                Marker.at(certificates.directory.resolveSibling(REQUIRED)).exists();
         return certificates;
     }
 
@@ -202,8 +203,19 @@ public final class NodeCertificates implements NodeTls {
     public synchronized void require() throws IOException {
         if (!required) {
             DurableFiles.createDirectories(directory);
-            Marker.at(directory.resolve(REQUIRED)).write(new Marker());
+            Marker.at(directory.resolveSibling(REQUIRED)).write(new Marker());
             required = true;
+        }
+    }
+
+    /**
+     * Checks that this node can connect to its peers.
+     *
+     * @throws DamagedFileException if it uses TLS only, and has lost its certificate
+     */
+    public void requireCertificate() throws DamagedFileException {
+        if (required && current == null) {
+            throw new DamagedFileException(file().path(), "and its copy are missing, but the cluster requires TLS");
         }
     }
 

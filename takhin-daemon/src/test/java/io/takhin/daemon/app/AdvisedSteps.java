@@ -1,9 +1,10 @@
 package io.takhin.daemon.app;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.member.MembersAdd;
-import io.takhin.common.admin.member.MembersRemove;
 import java.io.IOException;
 
 /** The commands that nodes advise after damage, each with the steps that it prints. */
@@ -29,10 +30,15 @@ record AdvisedSteps(EmbeddedCluster cluster) {
     void reset(int id) throws IOException {
         cluster.stop(id);
         cluster.running().forEach(cluster::awaitReady);
-        DirectoryReset.reset(cluster.data(id), true, false);
-        int member = cluster.running().getFirst();
-        cluster.call(member, AdminMethods.MEMBERS_REMOVE, new MembersRemove.Request("" + id, false, null, false));
-        add(id, member);
+        var printed = DirectoryReset.reset(cluster.data(id), true, false).nextSteps();
+        assertTrue(printed.getFirst().startsWith("start this node"), printed::toString);
+        assertTrue(printed.get(1).matches("unless it joins by itself.*takhin add-voter.*"), printed::toString);
+        if (cluster.hasKey()) {
+            cluster.startAsInitialVoter(id);
+            cluster.awaitReady(id);
+        } else {
+            add(id, cluster.running().getFirst());
+        }
     }
 
     /** {@code recover force}; the other nodes are reset and added again. */
@@ -59,9 +65,15 @@ record AdvisedSteps(EmbeddedCluster cluster) {
 
     private void add(int id, int member) {
         cluster.start(id);
-        cluster.await(
-                "node " + id + " waits to be added",
-                () -> cluster.health(id).reasons().toString().contains("takhin add-voter " + id));
+        // A new node with a key shows its health only to local users.
+        if (!cluster.hasKey()) {
+            cluster.await(
+                    "node " + id + " waits to be added",
+                    () -> cluster.health(id)
+                            .reasons()
+                            .toString()
+                            .contains("run takhin add-voter " + id + " " + cluster.raft(id)));
+        }
         cluster.call(
                 member,
                 AdminMethods.MEMBERS_ADD,

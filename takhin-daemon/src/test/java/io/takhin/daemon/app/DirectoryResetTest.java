@@ -39,7 +39,7 @@ class DirectoryResetTest {
     @Test
     void deletesTheCertificateOfANodeThatNeverJoined() throws IOException {
         // Given
-        create("tls/identity.json", "tls/required", "access-enforced", "access-enforced.copy", "admin.sock");
+        create("tls/identity.json", "tls-required", "access-enforced", "access-enforced.copy", "admin.sock");
 
         // When
         boolean changed = DirectoryReset.reset(directory, false, false).changed();

@@ -14,6 +14,8 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderTransfer;
+import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.common.admin.security.SecurityStatus;
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.AdminError;
@@ -30,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +62,8 @@ final class EmbeddedCluster implements AutoCloseable {
     private static final Pattern STACK_TRACE =
             Pattern.compile("(?m)^\\d(?!.*Failed to (step down|startLeaderElection)).*\n.*\n\tat .*");
 
+    private static final String KEY = "cluster.pem";
+
     private final Path directory;
     private final int count;
     private final Map<String, String> environment = new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1"));
@@ -85,22 +90,49 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** Starts all nodes for the first time, and waits until they are healthy. */
     void form() {
-        for (int id : ids()) {
-            start(id, LocalNodes.voters(IntStream.of(ids()), addresses::raft));
-        }
+        IntStream.of(ids()).forEach(this::startAsInitialVoter);
         awaitHealthy();
+    }
+
+    /** The same with a key, so that the nodes use TLS. Only those with an empty directory get it. */
+    void formWithKey() throws IOException {
+        secret(KEY, ClusterKey.create().text());
+        form();
+        await(
+                "TLS",
+                () -> call(1, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request())
+                                .nodeTls()
+                        == SecurityStatus.NodeTls.REQUIRED);
+    }
+
+    boolean hasKey() {
+        return Files.exists(directory.resolve(KEY));
+    }
+
+    private Path secret(String name, String text) throws IOException {
+        return Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve(name), text), PosixFilePermissions.fromString("rw-------"));
+    }
+
+    void startAsInitialVoter(int id) {
+        start(id, Map.of("--initial-voters", LocalNodes.voters(IntStream.of(ids()), addresses::raft)));
+    }
+
+    void startWithToken(int id, String token) throws IOException {
+        start(id, Map.of("--join-file", secret("join", token).toString()));
     }
 
     /** Starts nodes that have a directory or wait to be added; does not wait. */
     void start(int... ids) {
-        IntStream.of(ids).forEach(id -> start(id, ""));
+        IntStream.of(ids).forEach(id -> start(id, Map.of()));
     }
 
-    private void start(int id, String voters) {
+    private void start(int id, Map<String, String> more) {
         var flags = new HashMap<>(Map.of("--id", "" + id, "--data-dir", data(id).toString()));
         flags.putAll(Map.of("--raft", raft(id), "--kafka", addresses.kafka(id), "--admin", addresses.admin(id)));
-        if (!voters.isEmpty()) {
-            flags.put("--initial-voters", voters);
+        flags.putAll(more);
+        if (hasKey() && !more.containsKey("--join-file") && !Files.exists(data(id).resolve("logs"))) {
+            flags.put("--cluster-key-file", directory.resolve(KEY).toString());
         }
         var configuration = ConfigLoader.load(new ConfigSources(null, true, flags, environment))
                 .configuration();
@@ -230,8 +262,12 @@ final class EmbeddedCluster implements AutoCloseable {
         return running().stream().map(addresses::kafka).collect(Collectors.joining(","));
     }
 
+    HttpAdminClient client(int id) {
+        return new HttpAdminClient(List.of(Endpoint.parse(addresses.admin(id))));
+    }
+
     <Q extends Record, R extends Record> R call(int id, AdminMethod<Q, R> method, Q request) {
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(addresses.admin(id))))) {
+        try (var client = client(id)) {
             return client.call(method, request, TIMEOUT);
         }
     }

@@ -5,12 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.Endpoint;
+import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.ClusterRecoverGroup;
+import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.cluster.SnapshotCreate;
+import io.takhin.common.admin.member.MembersRemove;
+import io.takhin.common.admin.security.JoinTokenCreate;
+import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicDescription;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.raft.LogPosition;
@@ -20,6 +27,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -47,10 +55,14 @@ class LostRaftEntriesIT {
     private AcknowledgedWrites writes;
     private AdvisedSteps steps;
 
-    private void form(int nodes) throws Exception {
+    private void create(int nodes) {
         cluster = new EmbeddedCluster(directory, nodes);
         writes = new AcknowledgedWrites(cluster);
         steps = new AdvisedSteps(cluster);
+    }
+
+    private void form(int nodes) throws Exception {
+        create(nodes);
         cluster.form();
         writes.write(0);
     }
@@ -94,6 +106,90 @@ class LostRaftEntriesIT {
     }
 
     @Test
+    void doesNotAdviseTheRemovalOfTheNodeThatADataGroupWaitsFor() throws Exception {
+        // Given
+        writeWithoutNode2();
+        Files.write(openSegment(3, "data-0"), new byte[0]);
+
+        // When
+        cluster.start(2, 3);
+        awaitProblem(INCOMPLETE, "data-0 waits for node 1,");
+
+        // Then
+        for (int id : cluster.running()) {
+            cluster.await(
+                    "a metadata leader", () -> cluster.problems(id, "not-ready").equals("no leader of data-0"));
+            assertEquals("node 1 is unreachable", cluster.problems(id, "node-down"));
+            try (var local = new HttpAdminClient(
+                    List.of(new Endpoint(cluster.data(id).resolve("admin.sock").toString(), 0)))) {
+                var removal = new MembersRemove.Request("1", false, null, true);
+                cluster.await(
+                        "a refused removal",
+                        () -> errorOf(() -> local.call(AdminMethods.MEMBERS_REMOVE, removal, Duration.ofSeconds(5)))
+                                .contains("data-0 waits for node 1,"));
+            }
+        }
+        cluster.start(1);
+        steps.acknowledgeUntilHealthy();
+        writes.assertPresent(0, 1);
+    }
+
+    @Test
+    void aNodeThatCanNotAuthenticateClientsNamesTheNodeThatTheMetadataWaitsFor() throws Exception {
+        // Given
+        writeWithoutNode2();
+        Files.write(openSegment(3, "metadata"), new byte[0]);
+        NodeSecurity.remember(cluster.data(2), true);
+
+        // When
+        cluster.start(2, 3);
+
+        // Then
+        try (var client = cluster.client(2)) {
+            cluster.await(
+                    "the cause",
+                    () -> errorOf(() -> client.call(AdminMethods.HEALTH, new Health.Request(), Duration.ofSeconds(2)))
+                            .contains("may be missing; start node 1,"));
+        }
+    }
+
+    private static String errorOf(Runnable request) {
+        try {
+            request.run();
+            return "";
+        } catch (TakhinException e) {
+            return e.error().toString();
+        }
+    }
+
+    @Test
+    void aNodeThatCanNotReplaceItsLostCertificateNamesItAndReturnsWithAToken() throws Exception {
+        // Given: no snapshot has the CA
+        create(3);
+        cluster.formWithKey();
+        writes.write(0);
+        cluster.kill(3);
+        DurableFiles.deleteTree(cluster.data(3).resolve("snapshots/metadata"));
+        DurableFiles.deleteTree(cluster.data(3).resolve("tls"));
+
+        // When
+        cluster.start(3);
+        cluster.await("a refusal", () -> cluster.refusal(3).isPresent());
+        var refusal = cluster.refusal(3).orElseThrow().toString();
+        cluster.awaitReady(1, 2);
+        DirectoryReset.reset(cluster.data(3), true, false);
+        cluster.startWithToken(
+                3,
+                cluster.call(1, SecurityMethods.JOIN_TOKEN, new JoinTokenCreate.Request(3, false))
+                        .token());
+
+        // Then
+        assertTrue(refusal.matches(".*tls/identity.json.*takhin server reset --force.*"), refusal);
+        cluster.awaitHealthy();
+        writes.assertPresent(0);
+    }
+
+    @Test
     void recoversOneDataGroupOfADistributedCluster() throws Exception {
         // Given
         form(4);
@@ -117,6 +213,12 @@ class LostRaftEntriesIT {
         cluster.start(IntStream.of(cluster.ids()).filter(id -> id != absent).toArray());
         awaitProblem(INCOMPLETE, group + " waits for node " + absent + ",.*takhin recover group " + group);
         cluster.running().forEach(cluster::awaitReady);
+        var removal = new MembersRemove.Request("" + absent, false, null, true);
+        cluster.await(
+                "a refused removal",
+                () -> errorOf(() -> cluster.call(lagging, AdminMethods.MEMBERS_REMOVE, removal))
+                        .contains(group + " waits for node " + absent));
+        var down = cluster.problems(lagging, "node-down");
 
         // When
         cluster.call(lagging, AdminMethods.CLUSTER_RECOVER_GROUP, new ClusterRecoverGroup.Request(group, false, null));
@@ -124,6 +226,7 @@ class LostRaftEntriesIT {
         cluster.call(lagging, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, false));
 
         // Then
+        assertEquals("node " + absent + " is unreachable", down);
         steps.acknowledgeUntilHealthy();
         writes.write(1);
         writes.assertPresent(0, 1);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.error.AdminError;
+import io.takhin.common.file.StateFile;
+import io.takhin.daemon.cluster.node.HostedDataGroups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +73,9 @@ final class NodeFileMatrix {
         this.writes = new AcknowledgedWrites(cluster);
         this.steps = new AdvisedSteps(cluster);
         this.lagging = lagging;
-        cluster.form();
+        cluster.formWithKey();
+        // A node writes this file only when its data groups change.
+        HostedDataGroups.in(cluster.data(3), 1).write();
         cluster.lead(2);
         writes.write(0);
         cluster.snapshot();
@@ -117,6 +121,8 @@ final class NodeFileMatrix {
                     .filter(path -> !path.startsWith("logs"))
                     .sorted(Comparator.comparing(this::name))
                     .toList();
+            assertTrue(
+                    paths.containsAll(List.of(Path.of("tls/identity.json"), Path.of("groups.json"))), paths::toString);
             for (var group : GROUPS) {
                 var closed = paths.stream()
                         .map(this::name)
@@ -146,7 +152,7 @@ final class NodeFileMatrix {
         var single = new ArrayList<List<Damage>>();
         var counts = new HashMap<String, Integer>();
         for (var damage : damages) {
-            if (damage.includesVote() || damage.name.equals("snapshots")) {
+            if (damage.includesVote() || damage.name.matches("snapshots|tls")) {
                 single.add(List.of(damage));
             } else {
                 int count = counts.merge(damage.owner(), 1, Integer::sum);
@@ -197,6 +203,12 @@ final class NodeFileMatrix {
         writes.write(5);
         writes.assertPresent(0, 1, 2, 3, 4, 5);
         cluster.assertNoStackTrace();
+        for (var damage : round) {
+            var file = cluster.data(3).resolve(damage.path.toString().replace(StateFile.COPY_SUFFIX, ""));
+            if (damage.name.matches("(tls.|groups).*")) {
+                assertEquals(-1, Files.mismatch(file, Path.of(file + StateFile.COPY_SUFFIX)), damage::toString);
+            }
+        }
     }
 
     private boolean haveDecided() {

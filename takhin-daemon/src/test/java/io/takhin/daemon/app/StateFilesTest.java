@@ -123,7 +123,7 @@ class StateFilesTest {
                 "access-enforced",
                 "oidc-keys.json",
                 "tls/identity.json",
-                "tls/required"
+                "tls-required"
             })
     void restoresADeletedFile(String name) throws IOException {
         // Given

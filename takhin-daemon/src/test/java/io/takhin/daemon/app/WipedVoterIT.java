@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.member.MembersAdd;
-import io.takhin.common.admin.member.MembersRemove;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.file.DurableFiles;
@@ -67,14 +66,13 @@ class WipedVoterIT {
             boolean led = cluster.health(1).ready();
             cluster.start(2);
             cluster.await("a leader of the two", () -> cluster.health(1).ready());
-            cluster.call(1, AdminMethods.MEMBERS_REMOVE, new MembersRemove.Request("3", false, null, false));
             cluster.call(
                     2, AdminMethods.MEMBERS_ADD, new MembersAdd.Request("3", cluster.raft(3), false, false, false));
             cluster.await("node 3 ready", () -> cluster.health(3).ready());
 
             // Then
             assertFalse(led, "nodes 1 and 3 must not decide anything");
-            assertTrue(advice.contains("takhin remove-server 3"), advice);
+            assertFalse(advice.contains("takhin remove-server"), advice);
             assertTrue(advice.contains("takhin add-voter 3 " + cluster.raft(3)), advice);
             assertEquals(acknowledged, read(cluster, acknowledged.size()));
             var verified = cluster.call(3, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request());
@@ -109,10 +107,9 @@ class WipedVoterIT {
             var refusal = cluster.log(3);
             var steps = DirectoryReset.reset(data, true, false).nextSteps();
             cluster.await("a leader of the two", () -> cluster.health(1).ready());
-            cluster.call(1, AdminMethods.MEMBERS_REMOVE, new MembersRemove.Request("3", false, null, false));
             cluster.startAgain(3, 1, 2, 3);
             cluster.await(
-                    "the advice", () -> reasons(cluster, 3).contains("then takhin add-voter 3 " + cluster.raft(3)));
+                    "the advice", () -> reasons(cluster, 3).contains("run takhin add-voter 3 " + cluster.raft(3)));
             cluster.call(
                     1, AdminMethods.MEMBERS_ADD, new MembersAdd.Request("3", cluster.raft(3), false, false, false));
             cluster.await(
@@ -130,7 +127,7 @@ class WipedVoterIT {
             assertEquals(1, code);
             assertTrue(refusal.contains(data.resolve("node.json") + " and its copy are damaged"), refusal);
             assertFalse(refusal.contains("DamagedFileException"), refusal);
-            assertTrue(steps.getFirst().contains("takhin remove-server"), steps::toString);
+            assertTrue(steps.get(1).contains("takhin add-voter"), steps::toString);
             assertEquals(acknowledged, read(cluster, acknowledged.size()));
             assertTrue(cluster.call(3, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
                     .identical());

@@ -20,16 +20,27 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Methods security.join-token and security.join. */
-public record JoinHandlers(Backend backend, AdminSecurity security) {
+/**
+ * Methods security.join-token and security.join.
+ *
+ * @param adding the ids of the nodes that are being added
+ */
+public record JoinHandlers(Backend backend, AdminSecurity security, Set<Integer> adding) {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandlers.class);
     private static final Duration TTL = Duration.ofHours(1);
     private static final Duration CATCH_UP_MAX = Duration.ofMinutes(30);
+
+    /** Handlers that are not adding any node yet. */
+    public JoinHandlers(Backend backend, AdminSecurity security) {
+        this(backend, security, ConcurrentHashMap.newKeySet());
+    }
 
     public JoinTokenCreate.Reply createToken(JoinTokenCreate.Request request, Call call) {
         if (request.nodeId() < 0) {
@@ -93,7 +104,10 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
             // A token can be used only once, so of two concurrent requests only one passes.
             call.change(backend.changeSecurity(new UseJoinToken(request.token()), call.options(false)));
         }
-        Thread.ofVirtual().name("takhin-join-" + request.nodeId()).start(() -> add(request));
+        // A node with the key repeats its request while it waits.
+        if (adding.add(request.nodeId()) || !hasKey) {
+            Thread.ofVirtual().name("takhin-join-" + request.nodeId()).start(() -> add(request));
+        }
         return new NodeJoin.Reply(certificates);
     }
 
@@ -155,6 +169,8 @@ public record JoinHandlers(Backend backend, AdminSecurity security) {
                     .addKeyValue("node", id)
                     .addKeyValue("reason", e.error().message())
                     .log("Could not add the node that joined; run takhin add-voter " + id + " " + request.address());
+        } finally {
+            adding.remove(request.nodeId());
         }
     }
 }

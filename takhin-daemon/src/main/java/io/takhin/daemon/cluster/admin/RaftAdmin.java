@@ -83,6 +83,7 @@ public final class RaftAdmin implements ClusterAdmin {
                 tasks.lag,
                 emptying,
                 tasks.votes,
+                tasks.lostEntries(),
                 clock);
         this.leaders = new LeaderRequests(groups, locations, monitor, metadata, emptying, clock);
         this.balance =

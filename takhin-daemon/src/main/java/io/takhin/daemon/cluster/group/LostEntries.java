@@ -96,7 +96,7 @@ public final class LostEntries {
                             .flatMap(doubt -> review(group, log, doubt, reports))
                             .filter(_ -> group.leaderlessMs() >= ELECTION_MS)
                             .ifPresent(
-                                    text -> found.putIfAbsent(group.name(), new Problem("raft-log-incomplete", text)));
+                                    text -> found.putIfAbsent(group.name(), new Problem(Problem.LOG_INCOMPLETE, text)));
                 })));
         reportedVoters = voters;
         found.values().stream()

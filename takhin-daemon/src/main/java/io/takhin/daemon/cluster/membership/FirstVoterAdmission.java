@@ -178,8 +178,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
 
     private String advice(PeerAdmission refusal) {
         return refusal.advice().isEmpty()
-                ? "run takhin remove-server " + options.nodeId() + ", then takhin add-voter " + options.nodeId() + " "
-                        + options.raft() + ", both against a member"
+                ? "run takhin add-voter " + options.nodeId() + " " + options.raft() + " against a member"
                 : refusal.advice();
     }
 

@@ -41,7 +41,8 @@ record MembershipPlan(
                             ErrorCode.CONFLICT,
                             "node " + node.id() + " is a member at "
                                     + known.get().raft() + ", not at " + node.raft())
-                    .withHint("to move a member, start it at its new address: takhin serve --raft HOST:PORT"));
+                    .withHint("to move a member, start it at its new address: takhin serve --raft HOST:PORT;"
+                            + " if it has lost its data, first run takhin remove-server " + node.id()));
         }
         if (learner && before.votes(node.id())) {
             throw TakhinException.of(ErrorCode.CONFLICT, "node " + node.id() + " is a voter")

@@ -10,6 +10,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.apply.Signals;
+import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Changes the members: checks a request against the current membership, stores the change in the metadata, and waits
@@ -39,18 +41,50 @@ public record MembershipRequests(
         FollowerLag lag,
         NodeEmptying emptying,
         VoteDriver votes,
+        LostEntries lostEntries,
         Clock clock) {
 
     /** Options of a change. */
     private record How(boolean dryRun, boolean quorumLossAllowed, boolean continuesAfterDeadline) {}
 
-    /** Adds a node. */
+    /** Adds a node. A member that has returned with an empty directory is removed first, since it must not vote. */
     public MembershipReply add(MembersAdd.Request request, Duration timeout) {
+        long deadline = group.time().nanoTime() + timeout.toNanos();
         var node = new NodeAddress(MemberArguments.id(request.id()), MemberArguments.address(request.address()));
-        return run(
-                before -> MembershipPlan.add(before, node, request.learner(), request.keepLearner()),
-                new How(request.dryRun(), false, false),
-                timeout);
+        var how = new How(request.dryRun(), false, false);
+        Function<Membership, MembershipPlan> addition =
+                before -> MembershipPlan.add(before, node, request.learner(), request.keepLearner());
+        metadata.refresh(timeout);
+        var running = metadata.control().change();
+        var members = running == null ? group.membership() : running.before();
+        if (members.all().noneMatch(node::equals)
+                || !isEmpty(node, left(deadline).dividedBy(2))) {
+            return run(addition, how, left(deadline));
+        }
+        var removed = run(before -> MembershipPlan.remove(before, node.id(), true), how, left(deadline));
+        var added = how.dryRun
+                ? reply(true, ChangeForecast.of(addition.apply(members.without(node.id())), emptying, votes))
+                : run(addition, how, left(deadline));
+        return new MembershipReply(
+                how.dryRun,
+                true,
+                added.index(),
+                removed.before(),
+                added.after(),
+                Stream.concat(removed.steps().stream(), added.steps().stream()).toList(),
+                how.dryRun ? removed.warnings() : added.warnings());
+    }
+
+    /** Whether a node without data answers at a member's address. Waits for one that is starting. */
+    private boolean isEmpty(NodeAddress member, Duration timeout) {
+        try {
+            return joinClient.check(member, timeout);
+        } catch (TakhinException e) {
+            if (e.error().code() == ErrorCode.DEADLINE || monitor.alive(member.id())) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** Makes a learner a voter. */
@@ -94,6 +128,7 @@ public record MembershipRequests(
         var plan = planner.apply(before);
         if (running == null) {
             plan.leaving().forEach(emptying::refuseLostGroups);
+            plan.leaving().forEach(this::refuseWhileEntriesAreMissing);
         }
         var forecast = ChangeForecast.of(plan, emptying, votes);
         if (control.isPlaced()
@@ -178,6 +213,21 @@ public record MembershipRequests(
                 .flatMap(known -> known.problems().stream())
                 .filter(problem -> problem.code().equals(NodeCondition.Problem.LOG_DAMAGED))
                 .findFirst();
+    }
+
+    /** A removed node can't return, and it may have the only copy of the entries that a Raft group waits for. */
+    private void refuseWhileEntriesAreMissing(int id) {
+        Stream.concat(
+                        lostEntries.problems().stream(),
+                        monitor.statuses().stream().flatMap(status -> status.condition().problems().stream()))
+                .filter(problem -> problem.code().equals(NodeCondition.Problem.LOG_INCOMPLETE))
+                .findFirst()
+                .ifPresent(problem -> {
+                    throw TakhinException.of(
+                                    ErrorCode.REFUSED,
+                                    "node " + id + " can't be removed while a Raft group lacks entries")
+                            .withHint(problem.text());
+                });
     }
 
     /**

@@ -95,7 +95,7 @@ public record ReplicaOutlook(
             // A replica leaves only when all others have the records.
             return Optional.of(new Obstacle(
                     "can't leave node " + node + " while node " + down.getFirst() + " is unreachable",
-                    startOrRemove(down.getFirst())));
+                    adviceFor(down.getFirst())));
         }
         if (!group.placement().has(node)
                 || mayMove(group, moves, move -> !move.nodes().contains(node))) {
@@ -106,7 +106,7 @@ public record ReplicaOutlook(
                 .findFirst();
         return Optional.of(awaited.map(other -> new Obstacle(
                         "can't leave node " + node + " while node " + other.id() + " is unreachable",
-                        startOrRemove(other.id())))
+                        adviceFor(other.id())))
                 .orElse(new Obstacle(
                         "can't leave node " + node + ", because no other node has room",
                         "add a node with takhin add-voter, or free disk space")));
@@ -160,8 +160,8 @@ public record ReplicaOutlook(
                         lost(groups, moves),
                         nodes.stream()
                                 .filter(node -> is(node.id(), State.UNREACHABLE, State.LOST))
-                                .map(node -> new Obstacle(
-                                        "node " + node.id() + " is unreachable", startOrRemove(node.id()))),
+                                .map(node ->
+                                        new Obstacle("node " + node.id() + " is unreachable", adviceFor(node.id()))),
                         nodes.stream()
                                 .filter(node -> isEmptied(node.id()))
                                 .flatMap(node -> keepingOn(node.id()).stream()),
@@ -211,7 +211,15 @@ public record ReplicaOutlook(
                         .anyMatch(how);
     }
 
-    /** The advice for an unreachable node. */
+    /** A majority that elects no leader may be waiting for entries that only the unreachable node has. */
+    private String adviceFor(int node) {
+        boolean awaited = used().anyMatch(group -> group.members().contains(node)
+                && group.tolerance() >= 0
+                && !hasLeader.test(group.placement().group()));
+        return awaited ? "start it, or if it is lost, see takhin health" : startOrRemove(node);
+    }
+
+    /** The advice for an unreachable node that no Raft group waits for. */
     public static String startOrRemove(int node) {
         return "start it, or if it is lost, run takhin remove-server " + node;
     }
