@@ -82,7 +82,11 @@ final class CertificateRenewal implements AutoCloseable {
                     opened == null ? SecurityState.NONE : opened.metadata().security();
             var ca = security.ca();
             if (opened != null && ca != null) {
-                certificates.renew(ca, new NodeName(opened.metadata().clusterId(), nodeId));
+                var clusterId = opened.metadata().clusterId();
+                // A new cluster may commit its CA before its id.
+                if (!clusterId.isEmpty()) {
+                    certificates.renew(ca, new NodeName(clusterId, nodeId));
+                }
                 if (security.nodeTls()) {
                     certificates.require();
                 } else if (key != null) {
