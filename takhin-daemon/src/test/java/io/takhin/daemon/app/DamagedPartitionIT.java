@@ -2,15 +2,10 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.ClusterVerify;
-import io.takhin.common.admin.member.MembersAdd;
 import io.takhin.common.admin.topic.TopicDelete;
-import io.takhin.common.error.ErrorCode;
-import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,20 +80,6 @@ class DamagedPartitionIT {
 
         // Then
         assertEquals("", cluster.problems(1, "log-damaged"));
-    }
-
-    @Test
-    void aSecondVoterIsRefused() throws IOException {
-        // Given
-        damageNoticeably();
-        var request = new MembersAdd.Request("2", "127.0.0.1:1", false, false, false);
-
-        // When
-        var refusal = assertThrows(TakhinException.class, () -> cluster.call(1, AdminMethods.MEMBERS_ADD, request));
-
-        // Then
-        assertEquals(ErrorCode.REFUSED, refusal.error().code(), refusal::toString);
-        assertTrue(refusal.error().message().contains("takhin recover partition topic-0 0"), refusal::toString);
     }
 
     private List<String> lost() throws IOException {

@@ -155,12 +155,10 @@ public record MembershipRequests(
         if (!how.quorumLossAllowed || plan.after().voters().isEmpty()) {
             plan.refuseQuorumLoss(group.standbys(), monitor::alive);
             if (!control.isPlaced()) {
-                plan.refuseLastCopy(id -> monitor.alive(id) && monitor.hasAllReplicas(id));
+                plan.refuseLastCopy(id -> id == group.nodeId()
+                        ? ownCondition.get().hasAllReplicas()
+                        : monitor.alive(id) && monitor.hasAllReplicas(id));
             }
-        }
-        if (before.voters().size() == 1
-                && plan.steps().stream().anyMatch(step -> step.voters().size() > 1)) {
-            refuseDamage(plan, before.voters().getFirst().id());
         }
         for (var node : plan.joining()) {
             if (joinClient.check(node, left(deadline))) {
@@ -191,28 +189,6 @@ public record MembershipRequests(
                 how.continuesAfterDeadline ? 0 : rollbackAt(left(deadline)));
         metadata.command(new MetadataCommand.StartChange(change, control.last()), left(deadline));
         return follow(change.id(), forecast, deadline);
-    }
-
-    /** With a second voter, a damaged log would go offline and wait for a copy that does not exist. */
-    private void refuseDamage(MembershipPlan plan, int voter) {
-        var damage = damage(voter);
-        if (damage.isPresent()) {
-            throw TakhinException.of(
-                            ErrorCode.REFUSED,
-                            plan.what() + " would take a damaged partition offline: "
-                                    + damage.get().text())
-                    .withHint("run takhin recover partition first");
-        }
-    }
-
-    private Optional<NodeCondition.Problem> damage(int node) {
-        var condition = node == group.nodeId()
-                ? Optional.of(ownCondition.get())
-                : monitor.status(node).map(NodeStatus::condition);
-        return condition.stream()
-                .flatMap(known -> known.problems().stream())
-                .filter(problem -> problem.code().equals(NodeCondition.Problem.LOG_DAMAGED))
-                .findFirst();
     }
 
     /** A removed node can't return, and it may have the only copy of the entries that a Raft group waits for. */
