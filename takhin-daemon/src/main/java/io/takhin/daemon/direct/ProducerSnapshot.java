@@ -109,12 +109,13 @@ public record ProducerSnapshot(Path file) {
                 if (known.isPresent()) {
                     producers.put(id, known.get().producers());
                     replay(
+                            logs,
                             log,
                             known.get().endOffset(),
                             (batch, offset) ->
                                     producers.computeIfPresent(id, (_, all) -> all.with(batch, offset, nowMs)));
                 } else {
-                    replay(log, log.startOffset(), (batch, offset) -> rebuild.add(id, batch, offset));
+                    replay(logs, log, log.startOffset(), (batch, offset) -> rebuild.add(id, batch, offset));
                 }
             } catch (IOException e) {
                 // An outdated state would refuse the next batches. Unknown producers continue with any sequence number.
@@ -161,24 +162,48 @@ public record ProducerSnapshot(Path file) {
         }
     }
 
-    /** Passes the header and the base offset of each batch from an offset on to a consumer. */
-    private static void replay(ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches) throws IOException {
-        for (long next = from; next < log.endOffset(); ) {
+    /** Passes the header and the base offset of each intact batch from an offset on to a consumer. */
+    private static void replay(ReplicaStore logs, ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches)
+            throws IOException {
+        for (long next = from, before = -1; before < next && next < log.endOffset(); ) {
+            before = next;
             var outcome = log.read(new ReadRequest(next, READ_BYTES, true, Isolation.READ_UNCOMMITTED));
-            if (!(outcome instanceof Outcome.Done<ReadResult>(var result))) {
-                throw new IOException("can't read at offset " + next + ": " + outcome);
-            }
-            var bytes = ByteBuffer.allocate(result.records().sizeBytes());
-            result.records().read(bytes, 0);
-            bytes.clear().limit(BatchHeader.endOfWhole(bytes));
-            if (!bytes.hasRemaining()) { // Compaction has removed the rest.
-                break;
-            }
-            for (var header : BatchHeader.readAll(bytes)) {
-                long base = bytes.getLong(header.position());
-                batches.accept(header, base);
-                next = base + header.lastOffsetDelta() + 1;
+            if (outcome instanceof Outcome.Done<ReadResult>(var result)) {
+                var bytes = ByteBuffer.allocate(result.records().sizeBytes());
+                result.records().read(bytes, 0);
+                next = pass(bytes.clear().limit(BatchHeader.endOfWhole(bytes)), next, log.endOffset(), batches);
+            } else {
+                next = replayDamaged(logs, log, next, batches);
             }
         }
+    }
+
+    /**
+     * Passes the batches of a damaged range that a salvage may keep, and the verified one after it. Returns the next
+     * offset.
+     */
+    private static long replayDamaged(
+            ReplicaStore logs, ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches) throws IOException {
+        var verified = logs.validBatches(log.id(), from, 0).bytes();
+        long end = verified.hasRemaining() ? verified.getLong(0) : log.endOffset();
+        for (long next = from, before = -1; before < next && next < end; ) {
+            before = next;
+            next = pass(logs.unverifiedBatches(log.id(), next, READ_BYTES), next, end, batches);
+        }
+        return pass(verified, end, log.endOffset(), batches);
+    }
+
+    /** Passes the batches that end between two offsets, and returns the offset after the last one. */
+    private static long pass(ByteBuffer bytes, long from, long end, ObjLongConsumer<BatchHeader> batches) {
+        long next = from;
+        for (var header : bytes.hasRemaining() ? BatchHeader.readAll(bytes) : List.<BatchHeader>of()) {
+            long base = bytes.getLong(header.position());
+            long after = base + header.lastOffsetDelta() + 1;
+            if (next < after && after <= end) {
+                batches.accept(header, base);
+                next = after;
+            }
+        }
+        return next;
     }
 }

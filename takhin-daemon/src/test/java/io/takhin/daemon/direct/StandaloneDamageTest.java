@@ -4,6 +4,7 @@ import static io.takhin.daemon.port.Records.WAIT_SECONDS;
 import static io.takhin.daemon.port.Records.batch;
 import static io.takhin.daemon.port.Records.done;
 import static io.takhin.daemon.port.Records.durable;
+import static io.takhin.daemon.port.Records.idempotent;
 import static io.takhin.daemon.port.Records.readAt;
 import static io.takhin.daemon.port.Records.refused;
 import static io.takhin.daemon.port.Records.valuesFrom;
@@ -164,6 +165,30 @@ class StandaloneDamageTest {
         start();
         assertEquals(Change.UNCHANGED, salvage(null).change());
         assertEquals(List.of("3=d"), valuesFrom(backend, orders, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7, 11, 16, 30, 66})
+    void recognizesARetriedBatchThatFollowsDamage(int position) throws Exception {
+        // Given
+        var snapshot = ProducerSnapshot.in(data).file();
+        var older = Files.readAllBytes(snapshot);
+        int start = (int) Files.size(files.resolve(SEGMENT));
+        start();
+        append(orders, "d");
+        done(backend.append(orders, durable(idempotent(7, 0, 0, "e"))));
+        backend.close();
+        Files.write(snapshot, older);
+        var bytes = Files.readAllBytes(files.resolve(SEGMENT));
+        bytes[start + position] ^= 1;
+        Files.write(files.resolve(SEGMENT), bytes);
+
+        // When
+        start();
+        var retried = done(backend.append(orders, durable(idempotent(7, 0, 0, "e"))));
+
+        // Then
+        assertEquals(4, retried.baseOffset());
     }
 
     @Test
