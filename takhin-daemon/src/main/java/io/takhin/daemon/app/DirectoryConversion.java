@@ -12,6 +12,7 @@ import io.takhin.daemon.cluster.recover.InitialRaftLogs;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.Producers;
+import io.takhin.daemon.direct.CommandLogEnd;
 import io.takhin.daemon.direct.CommandReplay;
 import io.takhin.daemon.direct.FileCommandLog;
 import io.takhin.daemon.direct.ProducerSnapshot;
@@ -122,6 +123,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
     void finish() throws IOException {
         DurableFiles.delete(ProducerSnapshot.in(data).file());
         DurableFiles.delete(DirectBootstrap.syncedOffsets(data));
+        DurableFiles.delete(new CommandLogEnd(DirectBootstrap.commands(data)).file());
         DurableFiles.deleteTree(DirectBootstrap.commands(data));
         reached.accept(Step.COMMANDS_DELETED);
     }

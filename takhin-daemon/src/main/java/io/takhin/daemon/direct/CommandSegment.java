@@ -92,6 +92,38 @@ record CommandSegment(Path path, long firstIndex) {
         return List.of(path, path.resolveSibling(path.getFileName() + StateFile.COPY_SUFFIX));
     }
 
+    /**
+     * Appends a frame to both files, which should have {@code size} bytes; one that does not is repaired first. Durable
+     * on return.
+     */
+    void append(ByteBuffer frame, long size) throws IOException {
+        if (!hasSize(size)) {
+            var _ = recover();
+        }
+        if (!hasSize(size)) {
+            throw new DamagedFileException(path, "and its copy were changed while the node was running");
+        }
+        for (var file : files()) {
+            try (var out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                DurableFiles.writeFully(out.position(size), frame.duplicate());
+                out.force(false);
+            }
+        }
+    }
+
+    private boolean hasSize(long size) {
+        return files().stream().allMatch(file -> file.toFile().length() == size);
+    }
+
+    /** Removes what a failed append has written; durable on return. */
+    void truncate(long size) throws IOException {
+        for (var file : files().reversed()) {
+            try (var out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                out.truncate(size).force(false);
+            }
+        }
+    }
+
     /** Deletes both files; durable on return. */
     void delete() throws IOException {
         for (var file : files()) {

@@ -7,11 +7,8 @@ import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.metadata.CommandLog;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +30,10 @@ public final class FileCommandLog implements CommandLog {
     private final Path directory;
     private Snapshot snapshot;
     private CommandSegment segment;
-    private List<FileChannel> channels;
+
+    /** The size that both files of the segment should have. */
+    private long bytes;
+
     private long lastIndex;
     private boolean failed;
 
@@ -43,7 +43,7 @@ public final class FileCommandLog implements CommandLog {
         this.lastIndex = recovered.lastIndex();
         this.segment =
                 recovered.last().isPresent() ? recovered.last().get() : CommandSegment.create(directory, lastIndex + 1);
-        this.channels = channelsOf(segment);
+        this.bytes = Files.size(segment.path());
     }
 
     /**
@@ -53,7 +53,9 @@ public final class FileCommandLog implements CommandLog {
      */
     public static FileCommandLog open(Path directory) throws IOException {
         DurableFiles.createDirectories(directory);
-        return new FileCommandLog(directory, RecoveredCommands.recover(directory));
+        var recovered = RecoveredCommands.recover(directory);
+        new CommandLogEnd(directory).require(recovered.lastIndex());
+        return new FileCommandLog(directory, recovered);
     }
 
     @Override
@@ -71,21 +73,14 @@ public final class FileCommandLog implements CommandLog {
             throw new IllegalArgumentException(
                     "commands of " + frame.limit() + " bytes exceed the limit of a frame, " + CommandFrame.LENGTH_MAX);
         }
-        long position = channels.getFirst().size();
         try {
-            for (var channel : channels) {
-                DurableFiles.writeFully(channel, frame.duplicate());
-                channel.force(false);
-            }
+            segment.append(frame, bytes);
         } catch (IOException e) {
-            throw rolledBack(e, segment.path() + " can't be written at byte " + position, () -> {
-                for (var channel : channels.reversed()) {
-                    channel.truncate(position);
-                    channel.force(false);
-                }
-            });
+            throw rolledBack(e, segment.path() + " can't be written at byte " + bytes, () -> segment.truncate(bytes));
         }
+        bytes += frame.limit();
         lastIndex += commands.size();
+        new CommandLogEnd(directory).write(lastIndex);
         return lastIndex;
     }
 
@@ -154,16 +149,13 @@ public final class FileCommandLog implements CommandLog {
             throw rolledBack(e, path + " can't be created", new CommandSegment(path, index + 1)::delete);
         }
         segment = next;
-        close();
-        channels = channelsOf(next);
+        bytes = CommandSegment.HEADER_BYTES;
         prune(olderIndex);
     }
 
     @Override
-    public void close() throws IOException {
-        for (var channel : channels) {
-            channel.close();
-        }
+    public void close() {
+        // Each append opens the files, so that it never writes to one that was deleted or replaced.
     }
 
     private void prune(long olderIndex) throws IOException {
@@ -178,13 +170,5 @@ public final class FileCommandLog implements CommandLog {
         }
         DurableFiles.syncDirectory(directory);
         LOG.atDebug().addKeyValue("index", snapshot.index()).log("Wrote a metadata snapshot");
-    }
-
-    private static List<FileChannel> channelsOf(CommandSegment segment) throws IOException {
-        var opened = new ArrayList<FileChannel>();
-        for (var file : segment.files()) {
-            opened.add(FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND));
-        }
-        return opened;
     }
 }

@@ -260,7 +260,7 @@ public final class DiskLogStore implements ReplicaStore {
         var names = known.stream().map(TopicId::toString).collect(Collectors.toSet());
         for (var topic : directories(parts.options().directory())) {
             if (!names.contains(String.valueOf(topic.getFileName()))) {
-                parts.trash().keep(topic, "they belong to no topic; to keep them, stop the daemon and move them back");
+                parts.trash().keep(topic, "they belong to no topic; to keep them, move them out of the data directory");
             }
         }
     }

@@ -539,6 +539,7 @@ class DirectBackendFaultTest {
         done(served.append(orders(served), durable(batch("a"))));
         served.close();
         deleteAll(data.resolve("meta").resolve("commands"));
+        Files.delete(data.resolve("meta").resolve("commands.end"));
         Files.delete(data.resolve("meta").resolve("CLEAN"));
 
         // When

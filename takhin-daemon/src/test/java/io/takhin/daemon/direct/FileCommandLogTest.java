@@ -24,9 +24,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +37,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FileCommandLogTest {
 
-    @TempDir
-    Path directory;
+    private Path directory;
+
+    @BeforeEach
+    void chooseDirectory(@TempDir Path meta) {
+        directory = meta.resolve("commands");
+    }
 
     private static List<MetadataCommand> everyKind() {
         var id = new TopicId(1, 2);
@@ -145,6 +152,7 @@ class FileCommandLogTest {
                 Files.write(path, Arrays.copyOf(bytes, length));
                 Files.write(path, tail, StandardOpenOption.APPEND);
                 Files.write(copy(path), Arrays.copyOf(bytes, whole));
+                new CommandLogEnd(directory).write(2);
 
                 // When
                 try (var log = open()) {
@@ -384,6 +392,62 @@ class FileCommandLogTest {
         assertRepaired(commands);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void keepsEveryAcknowledgedCommandOrRefusesToOpenAfterFaultsOfSeveralFiles(long seed) throws Exception {
+        var random = new Random(seed);
+        for (int history = 0; history < 60; history++) {
+            // Given
+            directory = directory.resolveSibling("commands-" + history);
+            var older = new HashMap<Path, byte[]>();
+            long acknowledged = 0;
+            int faults = 0;
+
+            // When
+            try (var log = open()) {
+                for (int step = 0; step < 10; step++) {
+                    switch (random.nextInt(6)) {
+                        case 0 -> log.snapshot(log.lastIndex(), MetadataImage.EMPTY);
+                        case 1 -> {
+                            for (var file : all("")) {
+                                older.put(file, Files.readAllBytes(file));
+                            }
+                        }
+                        case 2 -> faults += damage(random, older);
+                        default -> acknowledged = log.append(List.of(new AllocateProducerIds(1)));
+                    }
+                }
+            } catch (IOException e) {
+                assertTrue(faults > 1, "history " + history + ": " + e);
+            }
+
+            // Then
+            try (var log = open()) {
+                assertEquals(
+                        acknowledged,
+                        log.snapshot().index()
+                                + replay(log, log.snapshot().index()).size(),
+                        "history " + history);
+            } catch (DamagedFileException e) {
+                assertTrue(faults > 1, "history " + history + ": " + e);
+            }
+        }
+    }
+
+    /** Deletes some files, or replaces them by older versions or copies, and returns their number. */
+    private int damage(Random random, Map<Path, byte[]> older) throws IOException {
+        boolean replaces = random.nextBoolean();
+        var files = all("").stream().filter(_ -> random.nextBoolean()).toList();
+        for (var file : files) {
+            var bytes = older.getOrDefault(file, Files.readAllBytes(file));
+            Files.delete(file);
+            if (replaces) {
+                Files.write(file, bytes);
+            }
+        }
+        return files.size();
+    }
+
     private void assertRepaired(List<MetadataCommand> commands) throws IOException {
         try (var log = open()) {
             assertEquals(commands, replay(log, 0));
@@ -392,8 +456,9 @@ class FileCommandLogTest {
     }
 
     @Test
-    void rejectsALongerFileOfAnotherLog(@TempDir Path elsewhere) throws Exception {
+    void rejectsALongerFileOfAnotherLog() throws Exception {
         // Given
+        var elsewhere = directory.resolveSibling("other");
         try (var log = open();
                 var other = FileCommandLog.open(elsewhere)) {
             log.append(everyKind().subList(0, 1));
