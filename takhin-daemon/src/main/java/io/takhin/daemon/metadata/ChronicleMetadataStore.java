@@ -128,6 +128,9 @@ public final class ChronicleMetadataStore implements MetadataStore {
         boolean before = consistent;
         consistent = false;
         snapshot = 0;
+        if (map.isCut()) {
+            rewrite(image);
+        }
         var next = image;
         for (var event : events) {
             var previous = next;
@@ -162,6 +165,7 @@ public final class ChronicleMetadataStore implements MetadataStore {
 
     @Override
     public void close() {
+        consistent = consistent && matchesImage();
         try {
             map.close();
             var mark = new CleanMark(
@@ -185,6 +189,19 @@ public final class ChronicleMetadataStore implements MetadataStore {
                     .addKeyValue("path", map.path())
                     .setCause(e)
                     .log("Could not mark the metadata map as cleanly closed");
+        }
+    }
+
+    /** The checksum of the mark would also confirm damage from the time when the map was open. */
+    private boolean matchesImage() {
+        try {
+            return map.hasExactly(image.topics());
+        } catch (RuntimeException e) {
+            LOG.atWarn()
+                    .addKeyValue("path", map.path())
+                    .addKeyValue("reason", e)
+                    .log("The metadata map is damaged; the next start rebuilds it");
+            return false;
         }
     }
 

@@ -4,9 +4,11 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -37,12 +39,14 @@ final class MapFile {
     private final Path path;
     private final long capacity;
     private final ChronicleMap<byte[], byte[]> map;
+    private final long fileBytes;
     private long bytes;
 
     private MapFile(Path path, long capacity, ChronicleMap<byte[], byte[]> map) {
         this.path = path;
         this.capacity = capacity;
         this.map = map;
+        this.fileBytes = path.toFile().length();
     }
 
     /** Opens or creates a map. {@code capacity} must be the one with which an existing file was created. */
@@ -93,6 +97,11 @@ final class MapFile {
         return capacity;
     }
 
+    /** Whether its file was deleted or shortened. Accessing the map could then fault. */
+    boolean isCut() {
+        return path.toFile().length() < fileBytes;
+    }
+
     /** Whether another topic certainly fits. A put throws only at ten times the capacity. */
     boolean hasRoom() {
         return map.longSize() < capacity && bytes + VALUE_BYTES_MAX <= capacity * VALUE_BYTES_AVERAGE;
@@ -111,6 +120,13 @@ final class MapFile {
     void remove(TopicState topic) {
         var before = map.remove(EntryCodec.key(topic.id()));
         bytes -= before == null ? 0 : before.length;
+    }
+
+    boolean hasExactly(Collection<TopicState> topics) {
+        return !isCut()
+                && map.longSize() == topics.size()
+                && topics.stream()
+                        .allMatch(topic -> Arrays.equals(EntryCodec.value(topic), map.get(EntryCodec.key(topic.id()))));
     }
 
     /** Reads all topics. */
@@ -134,13 +150,23 @@ final class MapFile {
 
     /** Closes the map and syncs its file. */
     void close() throws IOException {
-        map.close();
+        unmap();
         DurableFiles.syncFile(path);
     }
 
     /** Closes the map and deletes its file. */
     void discard() throws IOException {
-        map.close();
+        unmap();
         DurableFiles.delete(path);
+    }
+
+    private void unmap() throws IOException {
+        if (isCut()) {
+            // Closing accesses the map.
+            try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+                file.setLength(fileBytes);
+            }
+        }
+        map.close();
     }
 }

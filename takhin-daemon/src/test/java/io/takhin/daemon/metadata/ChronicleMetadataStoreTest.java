@@ -12,8 +12,10 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.metadata.MetadataStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,45 @@ class ChronicleMetadataStoreTest extends MetadataStoreContractTest {
             assertFalse(Files.exists(directory.resolve("CLEAN")), "a crash from here on must be seen");
         }
         assertTrue(Files.exists(directory.resolve("CLEAN")));
+    }
+
+    @Test
+    void continuesWhenItsFileIsEmptiedWhileItIsOpen() throws Exception {
+        // Given
+        try (var store = open(directory)) {
+            Files.write(onlyMap(), new byte[0]);
+
+            // When
+            store.apply(12, someEvents());
+        }
+
+        // Then
+        try (var store = open(directory)) {
+            assertEquals(
+                    MetadataImage.EMPTY.with(someEvents()).topicsByName(),
+                    store.image().topicsByName());
+        }
+    }
+
+    @Test
+    void startsEmptyWhenAnEntryWasChangedWhileItWasOpen() throws Exception {
+        // Given
+        var name = fill().topicsByName().getFirst().name();
+
+        // When
+        try (var _ = open(directory)) {
+            var text = Files.readString(onlyMap(), StandardCharsets.ISO_8859_1);
+            Files.writeString(
+                    onlyMap(),
+                    text.replace(name, "x".repeat(name.length())),
+                    StandardCharsets.ISO_8859_1,
+                    StandardOpenOption.WRITE);
+        }
+
+        // Then
+        try (var store = open(directory)) {
+            assertEquals(MetadataImage.EMPTY, store.image());
+        }
     }
 
     @Test
