@@ -91,7 +91,8 @@ public final class RecoverForceCommand implements Command {
 
     private static List<Block> layout(Result result, boolean wide) {
         var made = new Block.Line((result.dryRun() ? "would make node " : "made node ") + result.node()
-                + " the only voter of cluster " + result.clusterId() + "; the previous Raft logs were copied to "
+                + " the only voter of cluster " + result.clusterId() + "; the previous Raft logs "
+                + (result.dryRun() ? "would be" : "were") + " copied to "
                 + result.backup());
         var blocks = new ArrayList<Block>(List.of(made));
         result.lost().forEach(line -> blocks.add(new Block.Line("lost: " + line)));

@@ -49,8 +49,15 @@ public record OfflineRaftGroup(
         return new LogPosition(lastTerm, lastIndex);
     }
 
-    /** Whether it should survive instead of the other one: its log is ahead, or equal and it lacks fewer partitions. */
+    /**
+     * Whether it should survive instead of the other one: it lacks records of fewer partitions, or of as many and its
+     * log is ahead.
+     */
     boolean isBetterThan(OfflineRaftGroup other) {
-        return isAheadOf(other) || (!other.isAheadOf(this) && incomplete.size() < other.incomplete.size());
+        // The records that a node lacks precede its snapshot, so the other one has them only if its log reaches that.
+        var damaged = incomplete.size() > other.incomplete.size() ? this : other;
+        boolean damageDecides = incomplete.size() != other.incomplete.size()
+                && Math.min(lastIndex, other.lastIndex) >= damaged.snapshotIndex;
+        return damageDecides ? incomplete.size() < other.incomplete.size() : isAheadOf(other);
     }
 }

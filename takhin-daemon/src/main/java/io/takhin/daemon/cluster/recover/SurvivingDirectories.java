@@ -1,11 +1,13 @@
 package io.takhin.daemon.cluster.recover;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Compares the data directories of several nodes of one cluster. */
 public final class SurvivingDirectories {
@@ -58,7 +60,7 @@ public final class SurvivingDirectories {
             }
             if (!group.incomplete().isEmpty()) {
                 lines.add(group.name() + ": records of " + String.join(", ", group.incomplete()) + ", which node "
-                        + survivor + " lacks");
+                        + survivor + " lacks" + intactOn(group));
             }
         }
         for (var other : nodes.entrySet()) {
@@ -69,6 +71,16 @@ public final class SurvivingDirectories {
                             theirs -> lines.add(theirs.name() + ": everything, which node " + other.getKey() + " has"));
         }
         return lines;
+    }
+
+    /** Names the nodes on which the partitions that a replica lacks are intact. */
+    private String intactOn(OfflineRaftGroup damaged) {
+        return nodes.entrySet().stream()
+                .filter(node -> node.getValue().stream()
+                        .anyMatch(group -> group.name().equals(damaged.name())
+                                && Collections.disjoint(group.incomplete(), damaged.incomplete())))
+                .map(node -> "; intact on node " + node.getKey() + " up to its last entry")
+                .collect(Collectors.joining());
     }
 
     private boolean isBehind(OfflineRaftGroup mine) {

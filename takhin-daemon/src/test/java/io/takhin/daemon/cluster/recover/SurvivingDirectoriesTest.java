@@ -33,7 +33,20 @@ class SurvivingDirectoriesTest {
 
         // Then
         assertEquals(OptionalInt.of(2), nodes.best());
-        assertEquals(List.of("data-0: records of orders-3, which node 1 lacks"), nodes.lostWith(1));
+        assertEquals(
+                List.of("data-0: records of orders-3, which node 1 lacks; intact on node 2 up to its last entry"),
+                nodes.lostWith(1));
+    }
+
+    @Test
+    void prefersAllRecordsToLaterEntriesUnlessTheIntactNodeLacksTheSnapshot() {
+        // Given
+        var damaged =
+                List.of(new OfflineRaftGroup("data-0", 4, 4, 11, 10, List.of(), List.of(), List.of("orders-3"), null));
+
+        // Then
+        assertEquals(OptionalInt.of(2), new SurvivingDirectories(Map.of(1, damaged, 2, log(4, 10))).best());
+        assertEquals(OptionalInt.of(1), new SurvivingDirectories(Map.of(1, damaged, 2, log(4, 3))).best());
     }
 
     @Test
