@@ -16,7 +16,7 @@ admin:
   socket: /run/takhin/admin.sock
 
 # Listen address for other nodes. This node is a cluster of one; before you add others, use an address that they can
-# reach. initialVoters is used only for a new data directory.
+# reach. initialVoters is used only for a new data directory; remove it once you have added other nodes.
 raft:
   listen: 127.0.0.1:7000
   initialVoters: 1@127.0.0.1:7000

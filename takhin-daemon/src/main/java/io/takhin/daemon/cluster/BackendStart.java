@@ -58,7 +58,7 @@ public final class BackendStart {
             environment.store(ids).delete(number);
         }
         var incarnations = new KnownIncarnations(options.directory(), identity.initialVoters(), options.dataGroups());
-        var registry = new PeerRegistry(identity, options, incarnations, ports.clock());
+        var registry = new PeerRegistry(identity, options, incarnations, ports.clock(), ports.faults());
         try (var peers = new Peers(environment.connect(registry), environment.time())) {
             registry.refuseCopy(peers);
         }

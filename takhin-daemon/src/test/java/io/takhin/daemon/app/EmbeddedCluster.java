@@ -118,6 +118,10 @@ final class EmbeddedCluster implements AutoCloseable {
         start(id, Map.of("--initial-voters", LocalNodes.voters(IntStream.of(ids()), addresses::raft)));
     }
 
+    void startAsOnlyVoter(int id) {
+        start(id, Map.of("--initial-voters", id + "@" + raft(id)));
+    }
+
     void startWithToken(int id, String token) throws IOException {
         start(id, Map.of("--join-file", secret("join", token).toString()));
     }

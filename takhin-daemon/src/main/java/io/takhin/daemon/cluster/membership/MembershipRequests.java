@@ -75,15 +75,32 @@ public record MembershipRequests(
                 how.dryRun ? removed.warnings() : added.warnings());
     }
 
-    /** Whether a node without data answers at a member's address. Waits for one that is starting. */
+    /**
+     * Whether a node without data answers at a member's address. Waits for one that is starting, and fails if the
+     * member is down.
+     */
     private boolean isEmpty(NodeAddress member, Duration timeout) {
+        long deadline = group.time().nanoTime() + timeout.toNanos();
         try {
-            return joinClient.check(member, timeout);
+            boolean empty = joinClient.check(member, timeout);
+            if (!empty
+                    && signals.await(() -> Optional.of(member.id()).filter(monitor::alive), deadline)
+                            .isEmpty()) {
+                throw TakhinException.of(
+                                ErrorCode.CONFLICT,
+                                "node " + member.id() + " is a member already, but the process at " + member.raft()
+                                        + " does not take part in the cluster")
+                        .withHint("for the reason, run takhin health");
+            }
+            return empty;
         } catch (TakhinException e) {
-            if (e.error().code() == ErrorCode.DEADLINE || monitor.alive(member.id())) {
+            if (monitor.alive(member.id())) {
                 return false;
             }
-            throw e;
+            throw e.error().code() == ErrorCode.DEADLINE
+                    ? e.withHint("it is a member already, and nothing was changed: start it; if its directory is empty"
+                            + " then, repeat this command")
+                    : e;
         }
     }
 

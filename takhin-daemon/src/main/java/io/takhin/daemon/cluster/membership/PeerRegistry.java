@@ -9,6 +9,7 @@ import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PeerLink;
 import io.takhin.raft.RaftMember;
@@ -61,6 +62,7 @@ public final class PeerRegistry implements PeerGate {
     private final MemberAddresses addresses = new MemberAddresses();
     private final PeerRoutes routes = new PeerRoutes();
     private final FormerMembers formerMembers;
+    private final MistakenFounding founding;
     private final Map<String, Long> problems = new ConcurrentHashMap<>();
     private volatile PeerLink.Newcomers newcomers = _ -> {};
     private volatile String address;
@@ -71,13 +73,18 @@ public final class PeerRegistry implements PeerGate {
 
     /** The registry of the node that owns a directory. */
     public PeerRegistry(
-            NodeIdentity identity, RaftOptions options, KnownIncarnations incarnations, InstantSource clock) {
+            NodeIdentity identity,
+            RaftOptions options,
+            KnownIncarnations incarnations,
+            InstantSource clock,
+            FaultHandler faults) {
         this.identity = identity;
         this.directory = options.directory();
         this.tls = options.tls();
         this.incarnations = incarnations;
         this.formerMembers = new FormerMembers(clock);
         this.address = options.raft();
+        this.founding = new MistakenFounding(identity, directory, faults);
     }
 
     /**
@@ -189,6 +196,10 @@ public final class PeerRegistry implements PeerGate {
 
     @Override
     public String checkCaller(PeerIdentity peer, int wanted) {
+        var mistake = wanted == identity.nodeId() ? founding.check(peer) : "";
+        if (!mistake.isEmpty()) {
+            return noted(mistake);
+        }
         var refusal = wanted != RaftMember.UNKNOWN && wanted != identity.nodeId()
                 ? "at " + address + " is node " + identity.nodeId() + ", not node " + wanted
                 : check(peer, false);
@@ -197,6 +208,9 @@ public final class PeerRegistry implements PeerGate {
 
     @Override
     public String checkAnswer(PeerIdentity peer, RaftMember wanted) {
+        if (!peer.start().equals(start)) {
+            founding.reachedPeer();
+        }
         if (wanted.id() == RaftMember.UNKNOWN) {
             return "";
         }

@@ -21,6 +21,9 @@ public record RemovedMark(int nodeId, String clusterId, long index, boolean copi
     /** The name of the file. */
     public static final String FILE = "removed.json";
 
+    /** The index in the mark of a {@link MistakenFounding}. */
+    static final long FOUNDED_ANOTHER = -1;
+
     /** Writes the file; it survives a power loss on return. */
     public void write(Path directory) throws IOException {
         file(directory).write(this);
@@ -43,13 +46,26 @@ public record RemovedMark(int nodeId, String clusterId, long index, boolean copi
      */
     public static void refuse(Path directory) throws IOException {
         if (isIn(directory)) {
-            var mark = file(directory).read().orElseThrow();
-            throw new TakhinException(AdminError.of(
-                            ErrorCode.REFUSED,
-                            "node " + mark.nodeId() + " was removed from cluster " + mark.clusterId()
-                                    + " and can't start with its old data in " + directory)
-                    .withHint("to use the node again: takhin server reset --data-dir " + directory));
+            throw new TakhinException(file(directory).read().orElseThrow().refusal(directory));
         }
+    }
+
+    AdminError refusal(Path directory) {
+        if (index == FOUNDED_ANOTHER) {
+            return AdminError.of(
+                            ErrorCode.REFUSED,
+                            "node " + nodeId + " is a member of cluster " + clusterId
+                                    + ", but has founded another one because " + directory + " was empty")
+                    .withHint(
+                            "mount its volume; if that is lost, run takhin server reset --force --data-dir " + directory
+                                    + ", and start it without raft.initialVoters. Anything that clients wrote to it"
+                                    + " since is only in that directory");
+        }
+        return AdminError.of(
+                        ErrorCode.REFUSED,
+                        "node " + nodeId + " was removed from cluster " + clusterId
+                                + " and can't start with its old data in " + directory)
+                .withHint("to use the node again: takhin server reset --data-dir " + directory);
     }
 
     private static StateFile<RemovedMark> file(Path directory) {

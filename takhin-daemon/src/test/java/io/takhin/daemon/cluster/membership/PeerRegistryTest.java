@@ -8,6 +8,7 @@ import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.peer.PeerIdentity;
 import java.nio.file.Path;
@@ -39,7 +40,11 @@ class PeerRegistryTest {
                 1, ADDRESS, ADDRESS, CLUSTER, 1, Map.of(), directory, 3, 1, RaftOptions.Tuning.DEFAULT, NodeTls.NONE);
         var identity = new NodeIdentity(1, CLUSTER, 1, List.of(), "first", NodeIdentity.Stage.FORMED, 0, null, 0, 1);
         return new PeerRegistry(
-                identity, options, new KnownIncarnations(directory, List.of(), 1), InstantSource.system());
+                identity,
+                options,
+                new KnownIncarnations(directory, List.of(), 1),
+                InstantSource.system(),
+                new RecordedFaults());
     }
 
     private static PeerIdentity node(int id, String incarnation, String start, String address) {
