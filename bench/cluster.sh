@@ -118,6 +118,12 @@ resident_of() {
   echo "$sum"
 }
 
+# switches_of PID...: a line for each thread, with its voluntary context switches.
+switches_of() {
+  local pid
+  for pid in "$@"; do grep -sH ^voluntary "/proc/$pid"/task/*/status || true; done
+}
+
 median() { sort -g | awk '{v[NR]=$1} END{if (NR) print NR % 2 ? v[(NR+1)/2] : (v[NR/2] + v[NR/2+1]) / 2}'; }
 
 # A virtual machine may have to request free pages from its host, unless they have been in use before.

@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # Compares three warm nodes of takhin with three warm nodes of Apache Kafka on this machine, alternately: K T K T ...
-#   compare.sh [-r ROUNDS] [-m MIB] [-p PARTITIONS] [-n NODES] [-b TAKHIN] [CASE...]    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes, all cases
+#   compare.sh [-r ROUNDS] [-m MIB] [-p PARTITIONS] [-n NODES] [-g GROUPS] [-s] [-b TAKHIN] [CASE...]    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes, all cases
+#   -g GROUPS   the number of data groups. More than one also selects G1, as on the machines that have them by default
+#   -s          ShortestPath.java takes the place of takhin; only for the cases large-1k and java
 #   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
 # Cases: large-1k large-100      acks=all, idempotent, batches of 64 KiB, records of 1 KiB and 100 B
 #        default-1k default-100  the same with batches of 16 KiB, the default of Kafka's producer
+#        java                    large-1k by Kafka's load tool, whose own start counts
 #        producers               large-1k from four producers. A producer has at most five requests in flight to each leader
 #        zstd                    large-1k, compressed
 #        synced-1k               large-1k, but Kafka also flushes each batch (flush.messages=1)
@@ -26,24 +29,28 @@ shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
-rounds=5 mib=300 partitions=6 before=''
-while getopts r:m:p:n:b: option; do
+rounds=5 mib=300 partitions=6 before='' groups='' shortest=''
+while getopts r:m:p:n:g:sb: option; do
   case $option in
     r) rounds=$OPTARG ;;
     m) mib=$OPTARG ;;
     p) partitions=$OPTARG ;;
     n) mapfile -t node_ids < <(seq "$OPTARG") ;;
+    g) groups=$OPTARG ;;
+    s) shortest=yes ;;
     b) before=$OPTARG ;;
     *) exit 2 ;;
   esac
 done
 shift $((OPTIND - 1))
-all=(large-1k large-100 default-1k default-100 producers zstd synced-1k transactions consume consume-one fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
+all=(large-1k large-100 default-1k default-100 java producers zstd synced-1k transactions consume consume-one fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
 cases=("$@")
 ((${#cases[@]})) || cases=("${all[@]}")
 for case in "${cases[@]}"; do [[ " ${all[*]} " == *" $case "* ]] || die "unknown case $case"; done
 command -v kcat >/dev/null || die 'kcat is needed: apt-get install kcat'
 
+[[ ! $groups ]] || export TAKHIN_RAFT_DATA_GROUPS=$groups
+((${groups:-1} == 1)) || export TAKHIN_JAVA_OPTS="-XX:+UseG1GC ${TAKHIN_JAVA_OPTS:-}"
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
 compile Acknowledged
@@ -56,7 +63,19 @@ head -c $((mib * 786432)) /dev/urandom | base64 -w 1024 >"$bench_dir/1k"
 # topics SIDE OPTION...: uses Kafka's tool for both sides.
 topics() {
   local -n bootstrap=$1_bootstrap
+  [[ ! $shortest || $1 == kafka ]] || return 0
   (kafka_class -XX:TieredStopAtLevel=1 org.apache.kafka.tools.TopicCommand --bootstrap-server "$bootstrap" "${@:2}") >/dev/null
+}
+
+start_shortest() {
+  local id
+  compile ShortestPath
+  takhin_bootstrap=127.0.0.1:27001
+  for id in 1 2 3; do
+    kafka_class -Xmx128m -cp "$bench_dir/classes:$kafka_lib/*" ShortestPath $id 27000 "${groups:-1}" "$bench_dir/n-$id" 2>"$bench_dir/log$id" &
+    takhin_pids[id]=$!
+    disown
+  done
 }
 
 start_both() {
@@ -67,8 +86,12 @@ start_both() {
   else
     start_kafka 28000
   fi
-  start_takhin 27000
-  "$takhin" wait ready --timeout 180s >/dev/null || { tail -n 5 "$bench_dir"/log? >&2; die "takhin did not become ready"; }
+  if [[ $shortest ]]; then
+    start_shortest
+  else
+    start_takhin 27000
+    "$takhin" wait ready --timeout 180s >/dev/null || { tail -n 5 "$bench_dir"/log? >&2; die "takhin did not become ready"; }
+  fi
   local deadline=$((SECONDS + 120))
   until topics kafka --create --topic ready --replication-factor 3 2>"$bench_dir/ready.log"; do
     ((SECONDS < deadline)) || { tail -n 2 "$bench_dir/ready.log" >&2; die "Kafka did not become ready within 120 s"; }
@@ -76,7 +99,7 @@ start_both() {
   fill_page_cache
 }
 
-# The next three functions take SIDE and CASE, which is also the name of the topic. kcat fails if a record is not acknowledged.
+# The next functions take SIDE and CASE, which is also the name of the topic. kcat fails if a record is not acknowledged.
 write() {
   local -n bootstrap=$1_bootstrap
   local records=${records:-1k} batch=65536 codec=none
@@ -85,6 +108,11 @@ write() {
   [[ $2 != zstd ]] || codec=zstd
   kcat -P -b "$bootstrap" -t "$2" -l "$bench_dir/$records" -X acks=all -X enable.idempotence=true -X batch.size=$batch -X linger.ms=5 \
     -X compression.codec=$codec "${@:3}"
+}
+
+write_with_java() {
+  local -n bootstrap=$1_bootstrap
+  load_tool "$bootstrap" "$2" $((mib * 1024)) 1024 acks=all batch.size=65536 linger.ms=5
 }
 
 read_from() { # SIDE CASE OFFSET
@@ -108,24 +136,27 @@ fan_out() {
   for reader in "${readers[@]}"; do wait "$reader"; done
 }
 
-# timed SIDE COMMAND...: prints the nodes' CPU time in ms per MB, MB/s, and resident MiB per node.
+# timed SIDE COMMAND...: prints the nodes' CPU time in ms per MB, MB/s, resident MiB per node, and voluntary context switches per MB.
 timed() {
   local -n pids=$1_pids
   local cpu start
   sync
+  switches_of "${pids[@]}" >"$bench_dir/switches"
   cpu=$(cpu_of "${pids[@]}") start=$(now_ms)
   "${@:2}" >/dev/null
   awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) -v mib="$mib" -v resident=$(($(resident_of "${pids[@]}") / ${#pids[@]})) \
-    'BEGIN { printf "%.2f %.1f %d\n", cpu / mib, mib * 1000 / ms, resident / 1024 }'
+    'BEGIN { printf "%.2f %.1f %d ", cpu / mib, mib * 1000 / ms, resident / 1024 }'
+  switches_of "${pids[@]}" | awk -v mib="$mib" 'NR == FNR { before[$1] = $2; next } { sum += $2 - before[$1] } END { printf "%.1f\n", sum / mib }' "$bench_dir/switches" -
 }
 
-# share_of_core SIDE COMMAND...: prints the nodes' CPU time in % of the command's duration.
+# share_of_core SIDE COMMAND...: prints the nodes' CPU time in % of the command's duration, and resident MiB per node.
 share_of_core() {
   local -n pids=$1_pids
   local cpu start
   cpu=$(cpu_of "${pids[@]}") start=$(now_ms)
   "${@:2}" >/dev/null
-  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) 'BEGIN { printf "%.1f\n", cpu * 100 / ms }'
+  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) -v resident=$(($(resident_of "${pids[@]}") / ${#pids[@]})) \
+    'BEGIN { printf "%.1f %d\n", cpu * 100 / ms, resident / 1024 }'
 }
 
 end_to_end() {
@@ -144,6 +175,7 @@ measure() {
     trickle) share_of_core "$1" acknowledge "$1" "$2" 1500 100 200 ;;
     idle) share_of_core "$1" sleep 10 ;;
     transactions) produce "$1" "$2" 1024 "$mib" batch.size=65536 linger.ms=5 --transaction-duration-ms 100 | awk '{print $2, $1, $4}' ;;
+    java) timed "$1" write_with_java "$1" "$2" ;;
     producers) timed "$1" write_quarters "$1" "$2" ;;
     consume*) timed "$1" read_from "$1" "$2" beginning ;;
     fan-out)
@@ -194,11 +226,11 @@ summarise() {
 stolen_ms() { awk '/^cpu / { ticks = $9 } /^cpu[0-9]/ { processors++ } END { printf "%.0f", ticks * 10 / processors }' /proc/stat; }
 
 compare() {
-  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB' side flush round half_rate start stolen
+  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB switches/MB' side flush round half_rate start stolen
   [[ $case != ack* && $case != rate* ]] || partitions=1 heads='p50_us p99_us'
   [[ $case != consume-one ]] || partitions=1
   [[ $case != end-to-end ]] || heads='p50_us p99_us'
-  [[ $case != trickle && $case != idle ]] || partitions=10 heads='CPU_%'
+  [[ $case != trickle && $case != idle ]] || partitions=10 heads='CPU_% resident_MiB'
   ((${#takhin_pids[@]})) || start_both
   row "$case" '' "$heads"
   for side in kafka takhin; do
