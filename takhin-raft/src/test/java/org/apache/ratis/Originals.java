@@ -45,7 +45,8 @@ public final class Originals {
     }
 
     /**
-     * Names of the replacing classes in this module's sources, for instance {@code org.apache.ratis.util.AwaitToRun}.
+     * Names of the replacing classes in this module's sources, for instance
+     * {@code org.apache.ratis.util.AwaitForSignal}.
      */
     static List<String> patches() throws IOException {
         var patches = new ArrayList<String>();

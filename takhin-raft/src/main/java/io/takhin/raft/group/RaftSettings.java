@@ -92,10 +92,6 @@ public final class RaftSettings {
     private static void log(RaftProperties p, RaftNodeOptions options) {
         // A restart reads and verifies the whole log, and only whole segments are purged.
         RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf(options.segmentBytes()));
-        // The number of closed segments cached on the heap. Lagging followers are served from the file, which is in
-        // the page cache.
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 0);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("128MB"));
         // If enabled, each advance of the commit index costs an entry and an fsync. Without it, idle followers learn
         // the commit index from the next heartbeat.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);

@@ -2,6 +2,7 @@ package io.takhin.raft.group;
 
 import io.takhin.raft.apply.RaftGroupStateMachine;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -12,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.LifeCycle;
@@ -38,9 +40,7 @@ final class RatisMaintenance implements ReplicaMaintenance {
 
     @Override
     public void purgeLog() {
-        if (node.findDivision(id)
-                .filter(known -> known.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
-                .isEmpty()) {
+        if (running().isEmpty()) {
             // A replica that is being added has no log to purge yet.
             return;
         }
@@ -123,5 +123,10 @@ final class RatisMaintenance implements ReplicaMaintenance {
     @Override
     public void failExpired() {
         states.submitter().failExpired();
+        running().ifPresent(division -> ((SegmentedRaftLog) division.getRaftLog()).evict());
+    }
+
+    private Optional<RaftServer.Division> running() {
+        return node.findDivision(id).filter(known -> known.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING);
     }
 }

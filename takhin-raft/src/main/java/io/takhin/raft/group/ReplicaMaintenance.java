@@ -30,6 +30,9 @@ public interface ReplicaMaintenance {
     /** Writes the term and vote if that failed before, so that elections continue. To be called periodically. */
     void writeVoteAgain();
 
-    /** Fails submitted entries that no majority has answered in time; to be called about once a second. */
+    /**
+     * Fails submitted entries that no majority has answered in time, and frees the memory of those that were applied;
+     * to be called about once a second.
+     */
     void failExpired();
 }

@@ -3,8 +3,9 @@ package org.apache.ratis.server.raftlog.segmented;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
@@ -19,13 +20,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces Ratis's class of this name: the index of a log file and a cache of its entries. Ratis keeps all entries of
- * the open file on the heap, each as some fourteen objects that the garbage collector has to copy. This class caches
- * the entries that are not synced yet and the newest ones, which followers and the state machine will read next. Older
- * entries are read from the file (docs/adr/0020-raft-log-files.md).
+ * Replaces Ratis's class of this name: the index of a log file. Ratis also keeps all entries of the open file on the
+ * heap; here the log has an {@link EntryCache} instead.
  *
- * <p>Callers must hold the log's lock, except for {@link #loadCache}, {@link #onDisk} and the sizes, which are
- * thread-safe.
+ * <p>Callers must hold the log's lock, except for {@link #read} and the sizes, which are thread-safe.
  */
 @NullMarked
 public final class LogSegment {
@@ -35,17 +33,8 @@ public final class LogSegment {
             ? segment.compareTo((Long) other)
             : -((LogSegment) other).compareTo((Long) one);
 
-    /** Maximum number of recent entries kept in memory. */
-    private static final int RECENT_ENTRIES_MAX = 256;
-
-    /** Maximum size of the recent entries kept in memory. */
-    private static final int RECENT_BYTES_MAX = 2 << 20;
-
     /** Bytes to read at once: a reader of old entries will need the following ones soon. */
     private static final int READ_AHEAD_BYTES = 64 << 10;
-
-    /** Number of such reads whose entries stay cached. Lagging followers have passed older ones. */
-    private static final int READS_CACHED_MAX = 4;
 
     private final SegmentFile file;
     private final long startIndex;
@@ -53,16 +42,6 @@ public final class LogSegment {
     private volatile boolean open;
     private volatile long endIndex;
     private volatile long fileBytes = SegmentHeader.BYTES;
-    /** Last entry that can be read from the file. */
-    private volatile long readableIndex;
-
-    /** Entries before this index have been evicted. */
-    private volatile long firstCachedIndex;
-
-    /** Ranges that were read from the file and are cached, the oldest first. */
-    private final ArrayDeque<Span> cachedReads = new ArrayDeque<>();
-
-    private record Span(long first, long last) {}
 
     private LogSegment(RaftStorage storage, LogSegmentStartEnd range, SizeInBytes entryBytesMax) {
         this.file = new SegmentFile(storage, range, entryBytesMax);
@@ -70,8 +49,6 @@ public final class LogSegment {
         this.startIndex = range.getStartIndex();
         this.entries = new SegmentEntries(startIndex);
         this.endIndex = startIndex - 1;
-        this.readableIndex = endIndex;
-        this.firstCachedIndex = startIndex;
     }
 
     /**
@@ -112,7 +89,7 @@ public final class LogSegment {
             throws IOException {
         var segment = new LogSegment(storage, startEnd, entryBytesMax);
         SegmentFile.read(file, entryBytesMax, entry -> {
-            segment.add(entry, false);
+            segment.add(entry);
             if (listener != null) {
                 listener.accept(entry);
             }
@@ -125,8 +102,6 @@ public final class LogSegment {
             // Preallocated space, earlier contents of the file, or an incomplete entry.
             FileUtils.truncateFile(file, segment.fileBytes);
         }
-        segment.readableIndex = segment.endIndex;
-        segment.firstCachedIndex = segment.endIndex + 1;
         return segment;
     }
 
@@ -141,8 +116,7 @@ public final class LogSegment {
         if (verifyEntryIndex) {
             verifyEntryIndex(entry.getIndex());
         }
-        add(entry, true);
-        evictOld();
+        add(entry);
     }
 
     void verifyEntryIndex(long index) {
@@ -151,31 +125,13 @@ public final class LogSegment {
         }
     }
 
-    private void add(LogEntryProto entry, boolean kept) {
+    private void add(LogEntryProto entry) {
         long offset = fileBytes;
         entries.add(entry, offset);
-        if (kept) {
-            entries.cache(entry);
-        }
+
         // Publishes the entry to other threads.
         fileBytes = offset + SegmentEntries.size(entry);
         endIndex = entry.getIndex();
-    }
-
-    private void evictOld() {
-        long index = firstCachedIndex;
-        while (index <= Math.min(readableIndex, endIndex)
-                && (endIndex - index >= RECENT_ENTRIES_MAX || fileBytes - entries.offset(index) > RECENT_BYTES_MAX)) {
-            entries.evict(index++);
-        }
-        firstCachedIndex = index;
-    }
-
-    /** Notes that all entries up to {@code index} are synced. */
-    void onDisk(long index) {
-        if (index > readableIndex) {
-            readableIndex = index;
-        }
     }
 
     @Nullable
@@ -183,49 +139,32 @@ public final class LogSegment {
         return containsIndex(index) ? new LogRecord(entries.termIndex(index), entries.kind(index)) : null;
     }
 
-    @Nullable
-    LogEntryProto getEntryFromCache(TermIndex termIndex) {
-        return entries.get(termIndex.getIndex());
-    }
-
-    /**
-     * Returns an entry, from the file if it is not cached. Concurrent readers wait, as the read may cache their entries
-     * too.
-     */
-    synchronized LogEntryProto loadCache(LogRecord wanted) throws RaftLogIOException {
-        long first = wanted.termIndex().getIndex();
-        var found = entries.get(first);
-        if (found != null) {
-            return found;
-        }
+    /** Reads an entry from the file, followed by small ones after it that are synced. */
+    List<LogEntryProto> read(TermIndex wanted, long syncedIndex) throws RaftLogIOException {
+        long first = wanted.getIndex();
+        long last = Math.min(syncedIndex, endIndex);
+        long end = entries.offset(first) + READ_AHEAD_BYTES;
+        var read = new ArrayList<LogEntryProto>();
         try (var in = file.open()) {
             in.verifyHeader();
             in.seek(first, entries.offset(first));
-            long end = in.position() + READ_AHEAD_BYTES;
-            long last = Math.min(readableIndex, endIndex);
-            long index = first;
-            for (; index <= last && in.position() < end; index++) {
+            for (long index = first; index == first || (index < last && entries.offset(index + 1) <= end); index++) {
                 var entry = in.readEntry();
                 if (entry == null) {
                     break;
                 }
-                entries.cache(entry);
-                found = found == null ? entry : found;
+                read.add(entry);
             }
-            cachedReads.add(new Span(first, index - 1));
         } catch (IOException e) {
-            throw new RaftLogIOException("entry " + first + " can't be read from " + this, e);
+            // The later entries may have been truncated meanwhile. If they are damaged, their own read fails.
+            if (read.isEmpty()) {
+                throw new RaftLogIOException("entry " + first + " can't be read from " + this, e);
+            }
         }
-        if (found == null) {
+        if (read.isEmpty() || read.getFirst().getTerm() != wanted.getTerm()) {
             throw new RaftLogIOException("entry " + first + " is not in " + this);
         }
-        if (cachedReads.size() > READS_CACHED_MAX) {
-            var old = cachedReads.remove();
-            for (long index = old.first; index <= Math.min(old.last, firstCachedIndex - 1); index++) {
-                entries.evict(index);
-            }
-        }
-        return found;
+        return read;
     }
 
     File getFile() {
@@ -233,16 +172,13 @@ public final class LogSegment {
     }
 
     /** Removes the entries from {@code fromIndex} on and closes the segment. */
-    synchronized void truncate(long fromIndex) {
+    void truncate(long fromIndex) {
         if (!containsIndex(fromIndex)) {
             throw new IllegalArgumentException("entry " + fromIndex + " is not in " + this);
         }
-        for (long index = endIndex; index >= fromIndex; index--) {
-            entries.evict(index);
-        }
+
         fileBytes = entries.offset(fromIndex);
         endIndex = fromIndex - 1;
-        readableIndex = Math.min(readableIndex, endIndex);
         open = false;
         if (hasEntries()) {
             file.closed(startIndex, endIndex);
@@ -258,26 +194,21 @@ public final class LogSegment {
     }
 
     /** Removes all entries. */
-    synchronized void clear() {
-        evictCache();
+    void clear() {
+
         endIndex = startIndex - 1;
-        readableIndex = endIndex;
     }
 
-    /** Evicts all entries. Ratis calls it once the file is closed and has its final name. */
     void evictCache() {
-        readableIndex = endIndex;
-        for (long index = startIndex; index <= endIndex; index++) {
-            entries.evict(index);
-        }
+        // Ratis's own cache is not used, see EntryCache.
     }
 
     boolean hasCache() {
-        return open || entries.heapBytes() > 0;
+        return false;
     }
 
     long getTotalCacheSize() {
-        return entries.heapBytes();
+        return 0;
     }
 
     long getTotalFileSize() {

@@ -37,9 +37,10 @@ public final class LogWriting {
         }
     }
 
-    /** Whether this thread is writing a log. Callbacks may then run in it directly. */
+    /** Whether this thread is writing a log, or will after its append. Callbacks may then run in it directly. */
     public static boolean isWriting() {
-        return CURRENT.get().writing;
+        var current = CURRENT.get();
+        return current.writing || current.inCallerThread;
     }
 
     /** Returns true if the current thread will write the log itself, after its append. */

@@ -4,6 +4,7 @@ import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMarkFile;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,6 @@ import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
     private final long segmentBytesMax;
     private final SegmentedRaftLogMetrics metrics;
     private final SegmentedRaftLogCache cache;
-    private final AwaitToRun eviction;
+    private final EntryCache contents = new EntryCache();
     private final SegmentedRaftLogWorker writer;
     private final LogGuard guard;
     private volatile boolean voteUnwritten;
@@ -68,7 +68,6 @@ public final class SegmentedRaftLog extends RaftLogBase {
                 RaftServerConfigKeys.Log.segmentSizeMax(options.properties()).getSize();
         this.metrics = new SegmentedRaftLogMetrics(options.member());
         this.cache = new SegmentedRaftLogCache(options.member(), storage, options.properties(), metrics);
-        this.eviction = new AwaitToRun(options.member() + "-cacheEviction", this::evict).start();
         var marks = new LogMarkFile(
                 storage.getStorageDir().getCurrentDir().toPath(),
                 ((RaftStorageImpl) storage).meta().logId());
@@ -78,7 +77,6 @@ public final class SegmentedRaftLog extends RaftLogBase {
                 stateMachine,
                 options.synced,
                 server,
-                cache,
                 new LogFiles(storage, segmentBytesMax, marks));
     }
 
@@ -99,10 +97,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
             }
         }
         var open = cache.getOpenSegment();
-        writer.start(
-                entryAt(Math.max(cache.getEndIndex(), snapshotted)),
-                Math.min(cache.getLastIndexInClosedSegments(), snapshotted),
-                open == null ? null : open.getFile());
+        writer.start(entryAt(Math.max(cache.getEndIndex(), snapshotted)), open == null ? null : open.getFile());
     }
 
     @Override
@@ -126,14 +121,15 @@ public final class SegmentedRaftLog extends RaftLogBase {
             if (position == null) {
                 return null;
             }
-            var cached = segment.getEntryFromCache(position.getTermIndex());
+            var cached = contents.get(position.getTermIndex());
             if (cached != null) {
                 return cached;
             }
         }
-        eviction.signal();
         try {
-            return segment.loadCache(position);
+            var read = segment.read(position.getTermIndex(), getFlushIndex());
+            contents.addReadAhead(read.subList(1, read.size()));
+            return read.getFirst();
         } catch (RaftLogIOException e) {
             // Unless it was purged or truncated meanwhile, the file is damaged. The next start repairs it.
             if (!Thread.currentThread().isInterrupted()
@@ -208,11 +204,12 @@ public final class SegmentedRaftLog extends RaftLogBase {
             } else if (!fits(entry, open)) {
                 cache.rollOpenSegment(true);
                 writer.rollLogSegment(open);
-                eviction.signal();
             }
             cache.verifyAppendEntryIndex(entry);
             var written = writer.writeLogEntry(entry);
             cache.appendEntry(entry, LogSegment.Op.WRITE_CACHE_WITHOUT_STATE_MACHINE_CACHE);
+            contents.append(entry);
+            evict();
             return written;
         }
     }
@@ -266,6 +263,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
         checkLogState();
         try (var _ = writeLock()) {
             var files = cache.truncate(index);
+            contents.truncate(index);
             return files == null
                     ? CompletableFuture.completedFuture(index)
                     : writer.truncate(files, entryAt(index - 1));
@@ -301,19 +299,24 @@ public final class SegmentedRaftLog extends RaftLogBase {
             if (open != null && open.hasEntries() && open.getEndIndex() <= last) {
                 writer.closeLogSegment(open);
                 cache.rollOpenSegment(false);
-                eviction.signal();
             }
             return purgeTo(last);
         }
     }
 
-    private void evict() {
-        if (server != null && cache.shouldEvict()) {
-            try (var _ = writeLock()) {
-                var info = server.getInfo();
-                cache.evictCache(
-                        info.getFollowerNextIndices(), writer.getSafeCacheEvictIndex(), info.getLastAppliedIndex());
-            }
+    /** Removes the entries from the heap that are no longer needed there. Each append does that too. */
+    public void evict() {
+        if (server == null) {
+            contents.evict(getFlushIndex());
+            return;
+        }
+        var info = server.getInfo();
+        var followers = Objects.requireNonNullElse(info.getFollowerNextIndices(), new long[0]);
+        var readers = Arrays.copyOf(followers, followers.length + 1);
+        readers[followers.length] = info.getLastAppliedIndex() + 1;
+        // The lock keeps a truncation from lowering the flush index meanwhile.
+        try (var _ = readLock()) {
+            contents.evict(getFlushIndex(), readers);
         }
     }
 
@@ -348,7 +351,6 @@ public final class SegmentedRaftLog extends RaftLogBase {
         }
         try (var _ = writeLock()) {
             super.close();
-            eviction.close();
             cache.close();
         }
         writer.close();
@@ -366,7 +368,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
         return new Builder();
     }
 
-    /** The parts of a log. Without a server, no cached entry is evicted. */
+    /** The parts of a log. */
     public static final class Builder {
 
         private @Nullable RaftGroupMemberId member;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces Ratis's class of this name, which writes the files of a Raft group's log. Tasks run one after another, and
  * entries that were queued meanwhile share one sync. {@link LogQueue} owns the tasks and the writer thread; all fields
- * except the volatile indexes belong to the writing thread.
+ * except the volatile index belong to the writing thread.
  *
  * <p>Futures of entries complete once the entries are synced, in the writing thread. Their callbacks must not wait for
  * another append. Appending never blocks; the queue is bounded by the leader's limit of pending requests.
@@ -37,7 +37,7 @@ final class SegmentedRaftLogWorker {
     private final StateMachine stateMachine;
     private final Runnable synced;
     private final RaftServer.@Nullable Division server;
-    private final SegmentedRaftLogCache cache;
+
     private final LogFiles files;
     private final LogQueue queue;
     private final List<Task> unsynced = new ArrayList<>();
@@ -47,28 +47,24 @@ final class SegmentedRaftLogWorker {
     private final Deque<Long> truncations = new ArrayDeque<>();
 
     private volatile long flushIndex;
-    private volatile long evictableIndex;
 
     SegmentedRaftLogWorker(
             String name,
             StateMachine stateMachine,
             Runnable synced,
             RaftServer.@Nullable Division server,
-            SegmentedRaftLogCache cache,
             LogFiles files) {
         this.stateMachine = stateMachine;
         this.synced = synced;
         this.server = server;
-        this.cache = cache;
         this.files = files;
         this.queue = new LogQueue(name, this::execute, this::sync, this::closeFiles);
     }
 
     /** Continues after the entries that were read at start-up. */
-    void start(LogPosition last, long evictable, @Nullable File open) throws IOException {
+    void start(LogPosition last, @Nullable File open) throws IOException {
         files.resume(last, open);
         flushIndex = last.index();
-        evictableIndex = evictable;
         queue.start();
     }
 
@@ -78,11 +74,6 @@ final class SegmentedRaftLogWorker {
      */
     long getFlushIndex() {
         return flushIndex;
-    }
-
-    /** Entries up to this index may be evicted from memory. */
-    long getSafeCacheEvictIndex() {
-        return evictableIndex;
     }
 
     void startLogSegment(long first) {
@@ -97,10 +88,7 @@ final class SegmentedRaftLogWorker {
     void closeLogSegment(LogSegment segment) {
         long first = segment.getStartIndex();
         long last = segment.getEndIndex();
-        queue.add(new FileTask(last, () -> {
-            files.closeSegment(first, last);
-            evictableIndex = Math.max(evictableIndex, last);
-        }));
+        queue.add(new FileTask(last, () -> files.closeSegment(first, last)));
     }
 
     CompletableFuture<Long> writeLogEntry(LogEntryProto entry) {
@@ -129,7 +117,6 @@ final class SegmentedRaftLogWorker {
                 truncations.remove();
                 publishFlushed(files.lastIndex());
             }
-            evictableIndex = files.lastIndex();
         }));
     }
 
@@ -154,7 +141,6 @@ final class SegmentedRaftLogWorker {
         queue.add(new FileTask(last, () -> {
             files.skipTo(snapshot);
             publishFlushed(files.lastIndex());
-            evictableIndex = Math.max(evictableIndex, last);
         }));
     }
 
@@ -234,12 +220,8 @@ final class SegmentedRaftLogWorker {
         }
         boolean done = attempt(() -> {
             files.sync();
-            // Read first: a truncation meanwhile replaces the open segment, and the index may not apply to the new one.
-            var open = cache.getOpenSegment();
             publishFlushed(files.lastIndex());
-            if (open != null) {
-                open.onDisk(flushIndex);
-            }
+
             if (server == null || !Commits.advance(server)) {
                 synced.run();
             }

@@ -2,18 +2,18 @@ package org.apache.ratis.server.raftlog.segmented;
 
 import static org.apache.ratis.server.raftlog.segmented.SegmentFixture.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.raftlog.segmented.LogSegment.Op;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LogSegmentTest {
 
     private static final SizeInBytes MAX = SizeInBytes.valueOf("9MB");
-    private static final int KEPT = 256;
 
     @TempDir
     Path directory;
@@ -46,81 +45,31 @@ class LogSegmentTest {
     }
 
     @Test
-    void evictsOldSyncedEntriesAndReadsThemFromTheFile() throws IOException {
+    void readsAheadOnlySmallEntriesThatAreSynced() throws IOException {
         // Given
-        append(1, 1_000, 100);
-        assertEquals(entry(1, 100), onHeap(1));
+        append(1, 3, 100);
+        append(4, 5, 1 << 20);
 
         // When
-        segment.onDisk(900);
-        append(1_001, 1_001, 100);
+        var unsynced = segment.read(position(1), 1);
+        var synced = segment.read(position(2), 5);
 
         // Then
-        assertNull(onHeap(1));
-        assertNull(onHeap(1_001 - KEPT));
-        assertNotNull(onHeap(1_002 - KEPT));
-        assertEquals(entry(500, 100), segment.loadCache(segment.getLogRecord(500)));
-        assertEquals(entry(501, 100), onHeap(501));
-        assertNull(onHeap(499));
-    }
-
-    @Test
-    void keepsUnsyncedEntries() throws IOException {
-        // When
-        append(1, 1_000, 100);
-        segment.onDisk(10);
-        append(1_001, 1_001, 100);
-
-        // Then
-        assertNull(onHeap(10));
-        assertEquals(entry(11, 100), onHeap(11));
-    }
-
-    @Test
-    void limitsTheBytesOfCachedEntries() throws IOException {
-        // When
-        append(1, 8, 1 << 20);
-        segment.onDisk(8);
-        append(9, 9, 1 << 20);
-
-        // Then
-        assertNull(onHeap(6));
-        assertNotNull(onHeap(9));
-        assertTrue(segment.getTotalCacheSize() <= 2 << 20);
-        assertEquals(entry(2, 1 << 20), segment.loadCache(segment.getLogRecord(2)));
-    }
-
-    @Test
-    void limitsCachedEntriesOfReads() throws IOException {
-        // Given
-        append(1, 12, 1 << 20);
-        segment.onDisk(12);
-        append(13, 13, 1 << 20);
-
-        // When: a lagging reader reads all entries
-        for (long index = 1; index <= 13; index++) {
-            assertEquals(entry(index, 1 << 20), segment.loadCache(segment.getLogRecord(index)));
-        }
-
-        // Then
-        assertNull(onHeap(1));
-        assertNotNull(onHeap(13));
-        assertTrue(segment.getTotalCacheSize() <= 8 << 20, "on the heap: " + segment.getTotalCacheSize());
+        assertEquals(List.of(entry(1, 100)), unsynced);
+        assertEquals(List.of(entry(2, 100), entry(3, 100)), synced);
+        assertEquals(entry(5, 1 << 20), read(5));
     }
 
     @Test
     void findsItsFileUnderEitherNameAfterClosing() throws IOException {
         // Given
         append(1, 10, 100);
-        segment.onDisk(10);
         segment.close();
-        segment.evictCache();
 
         // When
-        var before = segment.loadCache(segment.getLogRecord(3));
-        segment.evictCache();
+        var before = read(3);
         Files.move(file, segment.getFile().toPath());
-        var after = segment.loadCache(segment.getLogRecord(3));
+        var after = read(3);
 
         // Then
         assertEquals(entry(3, 100), before);
@@ -142,7 +91,7 @@ class LogSegmentTest {
         assertEquals(bytes, segment.getTotalFileSize());
         assertEquals(10, segment.getLastTermIndex().getIndex());
         assertNull(segment.getLogRecord(11));
-        assertNotNull(onHeap(10));
+        assertEquals(entry(10, 100), read(10));
         assertThrows(IllegalStateException.class, () -> append(11, 11, 100));
     }
 
@@ -151,7 +100,6 @@ class LogSegmentTest {
         // Given
         append(1, 10, 100);
         segment.close();
-        segment.evictCache();
         Files.move(file, segment.getFile().toPath());
 
         // When: the log's writer hasn't renamed the file yet
@@ -159,7 +107,7 @@ class LogSegmentTest {
         segment.truncate(6);
 
         // Then
-        assertEquals(entry(3, 100), segment.loadCache(segment.getLogRecord(3)));
+        assertEquals(entry(3, 100), read(3));
         assertEquals("log_1-5", segment.toString());
     }
 
@@ -167,19 +115,16 @@ class LogSegmentTest {
     void reportsAMissingFile() throws IOException {
         // Given
         append(1, 10, 100);
-        segment.onDisk(10);
-        segment.evictCache();
-        var third = segment.getLogRecord(3);
 
         // When
         Files.delete(file);
 
         // Then
-        assertThrows(RaftLogIOException.class, () -> segment.loadCache(third));
+        assertThrows(RaftLogIOException.class, () -> read(3));
     }
 
     @Test
-    void opensAFileWithoutCachingItsEntries() throws IOException {
+    void indexesAnExistingFile() throws IOException {
         // Given
         append(1, 10, 100);
         long bytes = segment.getTotalFileSize();
@@ -191,12 +136,15 @@ class LogSegmentTest {
         // Then
         assertEquals(bytes, loaded.getTotalFileSize());
         assertEquals(bytes, Files.size(file));
-        assertEquals(0, loaded.getTotalCacheSize());
-        assertEquals(entry(10, 100), loaded.loadCache(loaded.getLogRecord(10)));
+        assertEquals(entry(10, 100), loaded.read(position(10), 10).getFirst());
     }
 
-    private LogEntryProto onHeap(long index) {
-        return segment.getEntryFromCache(segment.getLogRecord(index).getTermIndex());
+    private TermIndex position(long index) {
+        return segment.getLogRecord(index).getTermIndex();
+    }
+
+    private LogEntryProto read(long index) throws IOException {
+        return segment.read(position(index), index).getFirst();
     }
 
     /** Adds an entry to the file as well, as the log's writer does. */
