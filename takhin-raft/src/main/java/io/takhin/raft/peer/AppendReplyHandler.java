@@ -80,7 +80,8 @@ final class AppendReplyHandler {
         var follower = appender.getFollower();
         var leader = appender.getLeaderState();
         follower.getErrorState().updateErrorCount(false);
-        leader.onFollowerCommitIndex(follower, reply.getFollowerCommit());
+        // The leader needs no notification, which only serves Ratis's watch requests.
+        follower.updateCommitIndex(reply.getFollowerCommit());
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
             follower.updateNextIndex(reply.getMatchIndex() + 1);
             if (!Commits.matched(appender.getServer(), follower)) {

@@ -25,10 +25,10 @@ final class AppenderConnection implements AutoCloseable {
         this.use = use;
     }
 
-    /** Whether a request can be sent without opening a new connection. */
-    boolean isOpen() {
+    /** Whether a request of this size can be sent without opening a connection or waiting for the follower. */
+    boolean hasRoomFor(int bytes) throws IOException {
         var had = connection;
-        return had != null && had.isOpen();
+        return had != null && !isSilent(had) && had.hasRoomFor(bytes);
     }
 
     PeerConnection get() throws IOException {

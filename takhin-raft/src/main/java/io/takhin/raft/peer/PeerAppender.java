@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Commits;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replicates the leader's log to one follower (Raft §5.3). Several requests are in flight at once; heartbeats have a
  * connection of their own. The appender's thread, which is Ratis's, sends, and alone decides where to continue after a
- * failure; {@link AppendReplyHandler} handles the replies on the connection's thread. A small entry that arrives while
- * nothing is in flight is sent by the thread that appended it, since waking another costs as much as sending.
+ * failure; {@link AppendReplyHandler} handles the replies on the connection's thread. A new entry that fits into the
+ * socket's buffer is sent by the thread that appended it, since waking another costs as much as sending.
  *
  * <p>After a failure, requests are sent again from the first that was not answered: a follower accepts entries that it
  * already has.
@@ -41,8 +42,11 @@ final class PeerAppender extends LogAppenderBase {
     /** Interval between notifications that the log starts later, while the follower copies a snapshot. */
     private static final long NOTIFY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Fits into an empty socket buffer, so that sending does not block. */
-    private static final int SMALL_BYTES = 8 << 10;
+    /** Larger entries are sent to the followers in parallel, because copying them costs more than waking threads. */
+    private static final int AT_ONCE_BYTES_MAX = 1 << 20;
+
+    /** One in this many requests with a single entry also carries the commit indexes of all members. */
+    private static final int COMMITS_INTERVAL = 16;
 
     private final AppenderConnection entries;
     private final AppenderConnection heartbeats;
@@ -95,23 +99,21 @@ final class PeerAppender extends LogAppenderBase {
      */
     @Override
     public void notifyLogAppender() {
-        if (shouldSendAppendEntries() && inFlight.size() < WINDOW && !sendSmall()) {
+        if (shouldSendAppendEntries() && inFlight.size() < WINDOW && !sendAtOnce()) {
             wake();
         }
     }
 
     /** Sends a single new entry on the caller's thread if that can't block; otherwise returns false. */
-    private boolean sendSmall() {
+    private boolean sendAtOnce() {
         // Never write to a socket while holding the server's monitor.
-        if (!inFlight.isEmpty() || Thread.holdsLock(getServer()) || !sending.tryLock()) {
+        if (Thread.holdsLock(getServer()) || !sending.tryLock()) {
             return false;
         }
         try {
-            if (!isSmall()) {
-                return false;
-            }
-            send(newAppendEntriesRequest(calls.get(), false));
-            return true;
+            var request = singleEntry();
+            send(request);
+            return request != null && !hasAppendEntries();
         } catch (IOException | RuntimeException e) {
             LOG.atDebug().addKeyValue("appender", this).setCause(e).log("A follower is unreachable");
             return false;
@@ -120,17 +122,26 @@ final class PeerAppender extends LogAppenderBase {
         }
     }
 
-    private boolean isSmall() throws IOException {
+    /** The request with the only entry that the follower lacks; null if there is more to do, or sending could block. */
+    private @Nullable AppendEntriesRequestProto singleEntry() throws IOException {
         long next = getFollower().getNextIndex();
-        return entries.isOpen()
-                && isRunning()
-                && inFlight.isEmpty()
-                && inFlight.failure().isEmpty()
-                && backoff.remainingNanos() <= 0
-                && getHeartbeatWaitTimeMs() > 0
-                && getRaftLog().getNextIndex() == next + 1
-                && shouldNotifyToInstallSnapshot() == null
-                && getRaftLog().getEntryWithData(next).getSerializedSize() <= SMALL_BYTES;
+        var log = getRaftLog();
+        if (!isRunning()
+                || inFlight.failure().isPresent()
+                || backoff.remainingNanos() > 0
+                || getHeartbeatWaitTimeMs() <= 0
+                || log.getNextIndex() != next + 1) {
+            return null;
+        }
+        var previous = log.getTermIndex(next - 1);
+        var entry = log.get(next);
+        if (previous == null
+                || entry == null
+                || entry.getSerializedSize() > AT_ONCE_BYTES_MAX
+                || !entries.hasRoomFor(entry.getSerializedSize())) {
+            return null;
+        }
+        return Commits.request(this, previous, entry, next % COMMITS_INTERVAL == 0);
     }
 
     private void wake() {

@@ -51,11 +51,17 @@ final class PeerChannel implements AutoCloseable {
     /** Length, kind and call id. */
     static final int HEADER_BYTES = Integer.BYTES + Byte.BYTES + Long.BYTES;
 
+    /** Fits a request with one of the entries that the proposer builds. */
+    static final int NATIVE_BYTES = (1 << 20) + (64 << 10);
+
     private static final int TLS_MS = 5_000;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int READ_BYTES = 16 << 10;
     private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int ROOM_BYTES = 1024;
+
+    /** Fits into every socket's buffer. */
+    private static final int SMALL_BYTES = 8 << 10;
 
     private final SocketChannel channel;
     private final PeerSocket socket;
@@ -244,12 +250,37 @@ final class PeerChannel implements AutoCloseable {
     void write(PeerFrameType kind, long call, MessageLite message) throws IOException {
         int size = message.getSerializedSize();
         kind.check(size);
-        write(() -> {
-            var coded = coder(size);
-            coded.write(header(kind, call, size));
-            message.writeTo(coded);
-            coded.flush();
-        });
+        boolean isDirect = size > SMALL_BYTES
+                && HEADER_BYTES + size <= NATIVE_BYTES
+                && socket.node().isEmpty();
+        var buffer = isDirect ? watch.sendBuffers().take() : null;
+        if (buffer == null) {
+            write(() -> encode(kind, call, message, coder(size)));
+            return;
+        }
+        try {
+            encode(kind, call, message, CodedOutputStream.newInstance(buffer));
+            buffer.flip();
+            write(() -> {
+                while (buffer.hasRemaining()) {
+                    channel.write(buffer);
+                }
+            });
+        } finally {
+            watch.sendBuffers().release(buffer);
+        }
+    }
+
+    private static void encode(PeerFrameType kind, long call, MessageLite message, CodedOutputStream coded)
+            throws IOException {
+        coded.write(header(kind, call, message.getSerializedSize()));
+        message.writeTo(coded);
+        coded.flush();
+    }
+
+    /** Whether the socket's buffer holds this many bytes, so that writing them does not wait for the peer. */
+    boolean canBuffer(long bytes) throws IOException {
+        return bytes <= SMALL_BYTES || bytes <= channel.getOption(StandardSocketOptions.SO_SNDBUF);
     }
 
     /** Sends a frame with these parts, like the other method. */

@@ -33,6 +33,7 @@ final class PeerConnection implements AutoCloseable {
     private final CompletableFuture<PeerIdentity> reached = new CompletableFuture<>();
     private final ConcurrentMap<Long, CompletableFuture<PeerFrame>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong unansweredBytes = new AtomicLong();
     private final long openedNanos = System.nanoTime();
     private volatile long answeredNanos = openedNanos;
     private volatile @Nullable IOException broken;
@@ -111,7 +112,18 @@ final class PeerConnection implements AutoCloseable {
      * the peer has the request.
      */
     <T> CompletableFuture<T> call(PeerFrameType kind, MessageLite request, Parser<T> parser) {
-        return send(call -> channel.write(kind, call, request)).thenCompose(answer -> parsed(answer, parser));
+        int bytes = request.getSerializedSize();
+        unansweredBytes.addAndGet(bytes);
+        return send(call -> channel.write(kind, call, request))
+                .whenComplete((_, _) -> unansweredBytes.addAndGet(-bytes))
+                .thenCompose(answer -> parsed(answer, parser));
+    }
+
+    /**
+     * Whether such a request of this size can be sent without waiting for the peer, even if that has stopped reading.
+     */
+    boolean hasRoomFor(int bytes) throws IOException {
+        return isOpen() && channel.canBuffer(unansweredBytes.get() + bytes);
     }
 
     /** Sends a message, like {@link #call}. */
@@ -140,9 +152,8 @@ final class PeerConnection implements AutoCloseable {
             end(e);
         }
         return frame.thenCompose(answer -> answer.kind() == PeerFrameType.FAILURE
-                        ? CompletableFuture.failedFuture(PeerFailure.of(answer.body()))
-                        : CompletableFuture.completedFuture(answer))
-                .whenComplete((_, _) -> waiting.remove(call));
+                ? CompletableFuture.failedFuture(PeerFailure.of(answer.body()))
+                : CompletableFuture.completedFuture(answer));
     }
 
     /**

@@ -33,9 +33,6 @@ final class PeerSession implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
 
-    /** Up to this size, writing entries costs less than waking up another thread for it. */
-    private static final int SMALL_BYTES = 64 << 10;
-
     private final SocketChannel socket;
     private final PeerPort port;
     private final PeerPort.Service service;
@@ -129,9 +126,7 @@ final class PeerSession implements AutoCloseable {
                     appender = RaftRpcRequestProto.parseFrom(
                             request.getServerRequest().toByteArray());
                 }
-                if (request.getEntriesCount() == 0) {
-                    handleSeparately(channel, frame, () -> port.requests().append(request));
-                } else if (frame.body().length <= SMALL_BYTES && !channel.hasMore()) {
+                if (request.getEntriesCount() == 0 || !channel.hasMore()) {
                     LogWriting.inCallerThread(
                             () -> answer(channel, frame, () -> port.requests().append(request)));
                 } else {

@@ -1,6 +1,7 @@
 package io.takhin.raft.peer;
 
 import io.takhin.common.net.BytePool;
+import io.takhin.common.net.NativeBuffers;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +25,7 @@ final class PeerTimer implements AutoCloseable {
     private final Set<PeerChannel> channels = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService executor;
     private final FrameMemory memory;
+    private final NativeBuffers sendBuffers = new NativeBuffers(PeerChannel.NATIVE_BYTES);
     private final PeerGate gate;
 
     PeerTimer(String name, PeerGate gate) {
@@ -42,6 +44,11 @@ final class PeerTimer implements AutoCloseable {
     /** The memory for messages received on these connections. */
     FrameMemory memory() {
         return memory;
+    }
+
+    /** Lets a large message be sent with one system call. Each further call would wake the receiver again. */
+    NativeBuffers sendBuffers() {
+        return sendBuffers;
     }
 
     /** Decides which peers are admitted. */

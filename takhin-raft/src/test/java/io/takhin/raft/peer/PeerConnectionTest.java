@@ -15,6 +15,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both sides of a connection between peers; the test controls the other side. */
 @Timeout(30)
@@ -89,6 +92,30 @@ class PeerConnectionTest {
         // Then
         assertEquals(entry(1, payload), request);
         assertEquals(entry(1, payload), asked.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 20_000, 300_000})
+    void requestsForWhichItHasRoomDoNotWaitForAPeerThatDoesNotRead(int bytes) throws Exception {
+        // Given
+        var request = entry(1, new byte[bytes]);
+        var sent = new ArrayList<CompletableFuture<LogEntryProto>>();
+
+        // When
+        while (connection.hasRoomFor(request.getSerializedSize())) {
+            sent.add(call(request));
+        }
+
+        // Then: a write that had waited would have closed the connection
+        assertTrue(connection.isOpen());
+        for (var reply : sent) {
+            var frame = peer.read();
+            assertEquals(request, frame.message(LogEntryProto.parser()));
+            frame.release();
+            answer(frame.call(), entry(2, new byte[0]));
+            reply.get();
+        }
+        assertTrue(connection.hasRoomFor(8 << 10));
     }
 
     @Test

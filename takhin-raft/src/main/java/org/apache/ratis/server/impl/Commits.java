@@ -1,10 +1,16 @@
 package org.apache.ratis.server.impl;
 
 import java.util.Arrays;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Advances a leader's commit index (Raft §5.3, §5.4.2) in the thread that learned of newly synced entries. Ratis wakes
@@ -26,6 +32,33 @@ public final class Commits {
         }
         ((RaftServerImpl) division).getTransferLeadership().onFollowerAppendEntriesReply(follower);
         return true;
+    }
+
+    /**
+     * Creates the request that sends a follower one entry of the leader's term; null for any other entry, and while the
+     * follower is catching up.
+     *
+     * @param withCommits whether it has the commit indexes of all members, which cost more than the rest of the request
+     */
+    public static @Nullable AppendEntriesRequestProto request(
+            LogAppender appender, TermIndex previous, LogEntryProto entry, boolean withCommits) {
+        var server = appender.getServer();
+        long term = ((LeaderStateImpl) appender.getLeaderState()).getCurrentTerm();
+        if (entry.getTerm() != term || !((FollowerInfoImpl) appender.getFollower()).isCaughtUp()) {
+            return null;
+        }
+        long committed = Math.min(server.getRaftLog().getLastCommittedIndex(), previous.getIndex());
+        return ServerProtoUtils.toAppendEntriesRequestProto(
+                server.getMemberId(),
+                appender.getFollowerId(),
+                term,
+                List.of(entry),
+                committed,
+                false,
+                previous,
+                withCommits ? server.getCommitInfos() : List.of(),
+                appender.getCallId(),
+                null);
     }
 
     /** Advances the commit index after this node or a follower has synced more entries. */
