@@ -43,7 +43,7 @@ public final class Proposer implements AutoCloseable {
      * With this many bytes queued, the next entry is proposed before the last one is answered. That keeps disk, network
      * and CPU busy, with entries still large enough for a small overhead per byte.
      */
-    private static final int NEXT_ENTRY_BYTES = 256 << 10;
+    private static final int NEXT_ENTRY_BYTES = 512 << 10;
 
     /**
      * After an entry of this size, the next one waits until its producers have sent as much again. They have a fixed
@@ -53,7 +53,7 @@ public final class Proposer implements AutoCloseable {
     private static final int GATHER_AFTER_BYTES = 32 << 10;
 
     /** The longest time of that wait. It is also no longer than the last entry took. */
-    private static final long GATHER_NANOS_MAX = 2_000_000;
+    private static final long GATHER_NANOS_MAX = 10_000_000;
 
     /** Maximum number of entries in flight. */
     private static final int IN_FLIGHT_MAX = 4;
@@ -90,6 +90,10 @@ public final class Proposer implements AutoCloseable {
     private int gatherBytes;
 
     private long gatherUntilNanos;
+
+    /** Whether the thread waits with a timeout, and so needs no signal when an entry begins to gather. */
+    private boolean timed;
+
     private int inFlight;
     private boolean proposing;
     private boolean closed;
@@ -181,10 +185,11 @@ public final class Proposer implements AutoCloseable {
         try {
             while (!closed && !due()) {
                 try {
-                    if (gatherBytes == 0) {
+                    timed = isGathering();
+                    if (timed) {
+                        var _ = changed.awaitNanos(gatherUntilNanos - nanoTime.getAsLong());
+                    } else {
                         changed.awaitUninterruptibly();
-                    } else if (changed.awaitNanos(gatherUntilNanos - nanoTime.getAsLong()) <= 0) {
-                        gatherBytes = 0;
                     }
                 } catch (InterruptedException e) {
                     // Only close ends this thread.
@@ -198,9 +203,10 @@ public final class Proposer implements AutoCloseable {
     }
 
     private boolean due() {
+        expireGathering();
         return !proposing
                 && (inFlight == 0
-                        ? !queue.isEmpty() && queuedBytes >= gatherBytes
+                        ? !queue.isEmpty() && !isGathering()
                         : queuedBytes >= NEXT_ENTRY_BYTES && inFlight < IN_FLIGHT_MAX)
                 && !takingOver.getAsBoolean();
     }
@@ -215,8 +221,19 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
+    private boolean isGathering() {
+        return queuedBytes > 0 && queuedBytes < gatherBytes;
+    }
+
+    /** Ends the wait for more appends if its time is over. */
+    private void expireGathering() {
+        if (gatherBytes > 0 && nanoTime.getAsLong() - gatherUntilNanos >= 0) {
+            gatherBytes = 0;
+        }
+    }
+
     private void signalDue() {
-        if (due()) {
+        if (due() || (isGathering() && !timed)) {
             changed.signal();
         }
     }
@@ -304,9 +321,8 @@ public final class Proposer implements AutoCloseable {
             inFlight--;
             if (inFlight == 0 && bytes >= GATHER_AFTER_BYTES) {
                 // A little less than was answered, because the sizes of batches vary.
-                gatherBytes = Math.min(ENTRY_BYTES / 2, queuedBytes + bytes - bytes / 8);
+                gatherBytes = Math.min(ENTRY_BYTES * 3 / 4, queuedBytes + bytes - bytes / 8);
                 gatherUntilNanos = nanoTime.getAsLong() + Math.min(tookNanos, GATHER_NANOS_MAX);
-                changed.signal();
             }
             signalDue();
         } finally {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import jdk.net.ExtendedSocketOptions;
 import org.apache.kafka.common.network.ChannelState;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.Selector;
@@ -28,6 +29,9 @@ final class Processor implements Runnable {
 
     private static final long POLL_MS = 500;
     private static final long RETRY_MS = 10;
+
+    /** Smaller requests gain from being held back, because several then arrive together. */
+    private static final int QUICK_ACK_BYTES = 8 << 10;
 
     private record NewConnection(String id, SocketChannel channel, ConnectionSlots.Slot<RequestMemory.Usage> slot) {}
 
@@ -224,7 +228,23 @@ final class Processor implements Runnable {
             return;
         }
         receiveNext(connection, channel.get(), frame.size(), frame.nextMemory());
+        if (frame.size() >= QUICK_ACK_BYTES) {
+            acknowledge(channel.get());
+        }
         pipeline.receive(connection, frame);
+    }
+
+    /**
+     * Sends TCP's acknowledgement now instead of with the response. A client that uses Nagle's algorithm (RFC 896), as
+     * many releases of librdkafka do, holds back the end of its next request until then, so the two could not share a
+     * sync.
+     */
+    private static void acknowledge(KafkaChannel channel) {
+        try {
+            ((SocketChannel) channel.selectionKey().channel()).setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.atDebug().setCause(e).log("Could not acknowledge a request at once");
+        }
     }
 
     private void sent(String id) {

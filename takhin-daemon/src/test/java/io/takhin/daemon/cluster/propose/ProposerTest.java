@@ -74,10 +74,11 @@ class ProposerTest {
 
     private final HeldSubmitter submitter = new HeldSubmitter();
     private final AtomicBoolean elected = new AtomicBoolean();
-    private final Thread testThread = Thread.currentThread();
 
-    /** How far the clock is behind for the proposer's own thread, which makes its waits longer. */
-    private volatile long behindNanos;
+    /** Whether the clock has stopped, so that no wait ends. */
+    private volatile boolean stopped;
+
+    private volatile long stoppedNanos;
 
     private final Proposer proposer = new Proposer(
             "test",
@@ -89,7 +90,7 @@ class ProposerTest {
             Thread.ofPlatform().daemon().factory());
 
     private long nanoTime() {
-        return System.nanoTime() - (Thread.currentThread().equals(testThread) ? 0 : behindNanos);
+        return stopped ? stoppedNanos : System.nanoTime();
     }
 
     @AfterEach
@@ -169,7 +170,7 @@ class ProposerTest {
         var _ = append(100);
         submitter.next();
         // When
-        var _ = append(200 << 10);
+        var _ = append(450 << 10);
         assertNull(submitter.entries.poll(100, TimeUnit.MILLISECONDS));
         var _ = append(100 << 10);
         // Then
@@ -179,8 +180,9 @@ class ProposerTest {
     @Test
     void afterALargeEntryTheNextWaitsUntilItsProducersHaveSentAsMuchAgain() throws Exception {
         // Given
-        behindNanos = TimeUnit.MINUTES.toNanos(1);
+        stopped = true;
         var _ = append(100 << 10);
+        stoppedNanos = 5_000_000;
         submitter.next().applied();
 
         // When
