@@ -24,6 +24,8 @@ final class Connection {
 
     private static final long NOTE_INTERVAL_NS = TimeUnit.HOURS.toNanos(1);
     private static final long SLOW_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long BLOCKED_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int BLOCKED_SHARE = 10;
     private static final long RATE_KNOWN_NS = TimeUnit.SECONDS.toNanos(3);
 
     final String id;
@@ -49,7 +51,8 @@ final class Connection {
     private long notedNs;
     private long waitingSinceNs;
     private boolean slow;
-    private long slowSinceNs;
+    private long lastBlockNs;
+    private long blockedNs;
     private boolean throttled;
     private long throttledUntilNs;
 
@@ -65,6 +68,7 @@ final class Connection {
         this.slot = slot;
         this.login = login;
         this.waitingSinceNs = nowNs;
+        this.lastBlockNs = nowNs;
     }
 
     /**
@@ -95,14 +99,18 @@ final class Connection {
      * waiting there.
      */
     boolean slow() {
-        slow &= System.nanoTime() - slowSinceNs < SLOW_NS;
+        slow &= System.nanoTime() - lastBlockNs < SLOW_NS;
         return slow || !lastStart.isDone();
     }
 
-    /** Called when a request has blocked the network thread. */
-    void markSlow() {
-        slow = true;
-        slowSinceNs = System.nanoTime();
+    /**
+     * Called when a request has blocked the network thread for a time. Short blocks may add up to a tenth of the time,
+     * because a garbage collection or a busy machine delays any request.
+     */
+    void blocked(long forNs, long nowNs) {
+        blockedNs = Math.max(0, blockedNs - (nowNs - lastBlockNs) / BLOCKED_SHARE) + forNs;
+        lastBlockNs = nowNs;
+        slow |= blockedNs > BLOCKED_NS_MAX;
     }
 
     /** Passes a request to its handler on another thread, after all earlier ones. */

@@ -30,7 +30,7 @@ public record ListenerLimits(
 
     /** The defaults of the configuration. */
     public static final ListenerLimits DEFAULT = new ListenerLimits(
-            Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8),
+            Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 32),
             100 << 20,
             4 << 20,
             1_000_000,

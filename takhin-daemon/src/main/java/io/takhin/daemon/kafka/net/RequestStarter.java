@@ -44,7 +44,7 @@ final class RequestStarter {
     /** The same for larger responses. */
     private static final long QUICK_RESPONSE_BYTES = 1 << 20;
 
-    /** After a request that took longer, the next ones of its connection are handled by separate threads. */
+    /** After requests that took longer, the next ones of their connection are handled by separate threads. */
     private static final long QUICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Smaller responses may always be sent. */
@@ -207,7 +207,7 @@ final class RequestStarter {
         }
         var reply = handleTimed(exchange);
         if (exchange.handlingNs() > QUICK_NS) {
-            connection.markSlow();
+            connection.blocked(exchange.handlingNs(), System.nanoTime());
         }
         return reply;
     }

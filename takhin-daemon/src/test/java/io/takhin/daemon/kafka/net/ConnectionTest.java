@@ -19,9 +19,7 @@ class ConnectionTest {
     @CsvSource({"1, 0, false", "6, 90, true", "6, 110, false", "30, 400, true"})
     void predictsWhetherAFrameTimesOut(int seconds, int received, boolean expected) {
         // Given
-        var limits = new ConnectionLimits(2, 2, 4, new RequestMemory(1 << 20, new BytePool("large", 1 << 20)));
-        var slot = limits.acquire(InetAddress.getLoopbackAddress(), () -> {}).orElseThrow();
-        var connection = new Connection("c", slot, null, 0);
+        var connection = connection(0);
         var buffer = ByteBuffer.allocate(1000);
         var frame = new NetworkReceive("c", buffer);
         assertFalse(connection.isTimedOut(frame, false, 0, ALLOWED_NS));
@@ -31,5 +29,28 @@ class ConnectionTest {
 
         // Then
         assertEquals(expected, connection.willTimeOut(frame, SECONDS.toNanos(seconds), ALLOWED_NS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 1000, 50, false", "30, 100, 5, true", "150, 1000, 1, true"})
+    void leavesTheNetworkThreadOnlyAfterLongOrFrequentBlocks(
+            long blockMs, long intervalMs, int times, boolean expected) {
+        // Given
+        long nowNs = System.nanoTime();
+        var connection = connection(nowNs);
+
+        // When
+        for (int n = 1; n <= times; n++) {
+            connection.blocked(blockMs * 1_000_000, nowNs + n * intervalMs * 1_000_000);
+        }
+
+        // Then
+        assertEquals(expected, connection.slow());
+    }
+
+    private static Connection connection(long nowNs) {
+        var limits = new ConnectionLimits(2, 2, 4, new RequestMemory(1 << 20, new BytePool("large", 1 << 20)));
+        return new Connection(
+                "c", limits.acquire(InetAddress.getLoopbackAddress(), () -> {}).orElseThrow(), null, nowNs);
     }
 }
