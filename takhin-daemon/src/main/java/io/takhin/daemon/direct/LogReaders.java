@@ -24,18 +24,27 @@ import java.util.concurrent.TimeUnit;
 /** Serves reads on its own threads, so that callers don't wait for the disk. */
 final class LogReaders {
 
-    private final ThreadPoolExecutor threads;
+    private final ThreadPoolExecutor others;
+
+    /** Reads the newest records, so that these reads do not queue behind those that wait for a disk. */
+    private final ThreadPoolExecutor tail;
+
     private final FaultHandler faults;
 
     LogReaders(DirectSettings settings, FaultHandler faults) {
         this.faults = faults;
-        this.threads = new ThreadPoolExecutor(
+        this.others = pool("takhin-read-", settings);
+        this.tail = pool("takhin-read-tail-", settings);
+    }
+
+    private static ThreadPoolExecutor pool(String name, DirectSettings settings) {
+        return new ThreadPoolExecutor(
                 settings.readWorkers(),
                 settings.readWorkers(),
                 0,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(settings.queues().readsMax()),
-                Thread.ofPlatform().name("takhin-read-", 0).factory());
+                Thread.ofPlatform().name(name, 0).factory());
     }
 
     /**
@@ -48,19 +57,24 @@ final class LogReaders {
             run(partition, operation, answer);
             return answer;
         }
-        return submit(partition, operation);
+        return submit(partition.log().isAtTail(request.offset()) ? tail : others, partition, operation);
     }
 
     CompletableFuture<Outcome<OffsetAt>> offsetAt(DirectPartition partition, OffsetQuery query) {
-        return submit(partition, () -> Outcome.done(partition.log().offsetAt(query)));
+        return submit(others, partition, () -> Outcome.done(partition.log().offsetAt(query)));
     }
 
     CompletableFuture<Outcome<List<ActiveProducer>>> producers(DirectPartition partition, Producers remembered) {
-        return submit(partition, () -> Outcome.done(ActiveProducer.all(remembered, partition.log())));
+        return submit(others, partition, () -> Outcome.done(ActiveProducer.all(remembered, partition.log())));
     }
 
     /** Completes queued reads and stops; false after the timeout. */
     boolean stop(Duration timeout) throws InterruptedException {
+        boolean ended = stop(tail, timeout.dividedBy(2));
+        return stop(others, timeout.dividedBy(2)) && ended;
+    }
+
+    private static boolean stop(ThreadPoolExecutor threads, Duration timeout) throws InterruptedException {
         threads.shutdown();
         boolean ended = threads.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
         new ArrayList<>(threads.getQueue()).forEach(waiting -> {
@@ -71,7 +85,8 @@ final class LogReaders {
         return ended;
     }
 
-    private <T> CompletableFuture<Outcome<T>> submit(DirectPartition partition, ReadOperation<T> operation) {
+    private <T> CompletableFuture<Outcome<T>> submit(
+            ThreadPoolExecutor threads, DirectPartition partition, ReadOperation<T> operation) {
         var task = new Task<>(this, partition, operation, new CompletableFuture<>());
         try {
             threads.execute(task);

@@ -268,6 +268,16 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
     }
 
     @Override
+    public boolean isAtTail(long offset) {
+        return offset >= highWatermark()
+                || slot.ifOpen()
+                        .flatMap(log -> log.manifest().active())
+                        .filter(active ->
+                                active.isAtTail(offset, slot.store().time().milliseconds()))
+                        .isPresent();
+    }
+
+    @Override
     public long lastStableOffset() {
         return peek(LogView::stableOffset, LogSummary::stableOffset).orElseGet(this::startOffset);
     }

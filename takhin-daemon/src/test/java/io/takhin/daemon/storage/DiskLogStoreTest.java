@@ -49,6 +49,26 @@ class DiskLogStoreTest {
     }
 
     @Test
+    void onlyTheLastRecordsOfARecentlyWrittenLogAreItsTail() throws Exception {
+        try (var store = new TestStore(temporary.resolve("logs"))) {
+            // Given
+            var log = store.log(store.create("orders", 1, Map.of()));
+            for (int n = 0; n < 20; n++) {
+                append(log, batch("a".repeat(1_000_000)));
+            }
+            log.advanceHighWatermark(20);
+
+            // When
+            var recently = List.of(log.isAtTail(0), log.isAtTail(19), log.isAtTail(20));
+            store.time.sleep(120_000);
+
+            // Then
+            assertEquals(List.of(false, true, true), recently);
+            assertEquals(List.of(false, true), List.of(log.isAtTail(19), log.isAtTail(20)));
+        }
+    }
+
+    @Test
     void keepsWrittenRecordsAcrossACrash() throws Exception {
         try (var store = new TestStore(temporary.resolve("logs"))) {
             // Given

@@ -19,6 +19,11 @@ public interface NodeThreads {
     /** Reads partition logs. */
     Executor reads();
 
+    /**
+     * Reads the newest records of partition logs, so that these reads do not queue behind those that wait for a disk.
+     */
+    Executor tailReads();
+
     /** Creates threads whose owners start and end them, such as those of the proposers. */
     ThreadFactory dedicated();
 

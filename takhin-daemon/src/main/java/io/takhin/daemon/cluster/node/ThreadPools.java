@@ -15,12 +15,16 @@ import java.util.concurrent.TimeUnit;
  * @param reads queues at most {@link #READS_MAX} reads
  */
 record ThreadPools(
-        ScheduledThreadPoolExecutor timer, ThreadPoolExecutor work, ThreadPoolExecutor copies, ThreadPoolExecutor reads)
+        ScheduledThreadPoolExecutor timer,
+        ThreadPoolExecutor work,
+        ThreadPoolExecutor copies,
+        ThreadPoolExecutor reads,
+        ThreadPoolExecutor tailReads)
         implements NodeThreads {
 
     private static final int READS_MAX = 4096;
     private static final int WORK_THREADS = 8;
-    private static final int READ_THREADS = 4;
+    private static final int CORES = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 32);
     private static final int COPY_THREADS = 64;
 
     /** Creates the executors of a node; threads start on demand. */
@@ -33,7 +37,8 @@ record ThreadPools(
                 timer,
                 pool("takhin-raft-work-" + nodeId + "-", WORK_THREADS, 1024),
                 pool("takhin-raft-copy-" + nodeId + "-", COPY_THREADS, COPY_THREADS),
-                pool("takhin-raft-read-" + nodeId + "-", READ_THREADS, READS_MAX));
+                pool("takhin-raft-read-" + nodeId + "-", 2 * CORES, READS_MAX),
+                pool("takhin-raft-tail-" + nodeId + "-", CORES, READS_MAX));
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, int queued) {
@@ -72,9 +77,11 @@ record ThreadPools(
     public void close(long seconds) {
         timer.shutdownNow();
         reads.shutdown();
+        tailReads.shutdown();
         work.shutdown();
         copies.shutdown();
         await(reads, seconds);
+        await(tailReads, seconds);
         await(work, seconds);
         await(copies, seconds);
     }

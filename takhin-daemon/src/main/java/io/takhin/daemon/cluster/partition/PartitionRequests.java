@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -80,7 +81,11 @@ public final class PartitionRequests {
                 assigned -> partitions.isHere(id, assigned)
                         ? then(
                                 partitions.open(id, assigned),
-                                open -> submit(id, "read", () -> open.log().read(reachable(open, request))))
+                                open -> submit(
+                                        open.log().isAtTail(request.offset()) ? threads.tailReads() : threads.reads(),
+                                        id,
+                                        "read",
+                                        () -> open.log().read(reachable(open, request))))
                         : elsewhere.read(id, assigned.number(), request));
     }
 
@@ -220,13 +225,18 @@ public final class PartitionRequests {
     }
 
     private <T> CompletableFuture<Outcome<T>> submit(PartitionId id, String action, Reading<T> reading) {
-        var what = action + " in partition " + id;
+        return submit(threads.reads(), id, action, reading);
+    }
+
+    private <T> CompletableFuture<Outcome<T>> submit(
+            Executor readers, PartitionId id, String action, Reading<T> reading) {
         var answer = new CompletableFuture<Outcome<T>>();
         try {
-            threads.reads().execute(() -> {
+            readers.execute(() -> {
                 try {
                     answer.complete(reading.read());
                 } catch (IOException e) {
+                    var what = action + " in partition " + id;
                     readFailed(id, what, e);
                     answer.complete(Outcome.reject(Reason.STORAGE_FAILED, what + " failed: " + e.getMessage()));
                 } catch (RuntimeException e) {

@@ -40,6 +40,14 @@ public interface PartitionLog {
     /** The offset after the last committed record. */
     long highWatermark();
 
+    /**
+     * Whether a read at an offset probably needs no disk, because any records after it were just written. Does not
+     * block.
+     */
+    default boolean isAtTail(long offset) {
+        return offset >= highWatermark();
+    }
+
     /** The last stable offset, which limits read-committed readers. */
     long lastStableOffset();
 

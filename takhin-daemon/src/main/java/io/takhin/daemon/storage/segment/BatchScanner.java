@@ -1,11 +1,13 @@
 package io.takhin.daemon.storage.segment;
 
+import io.takhin.common.net.NativeBuffers;
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.port.log.RecordSlice;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.utils.Utils;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class BatchScanner implements Closeable {
 
     private static final int WINDOW_BYTES = 64 << 10;
+    private static final NativeBuffers WINDOWS = new NativeBuffers(WINDOW_BYTES);
 
     private final SegmentFile file;
     private final long limit;
@@ -125,9 +128,10 @@ public final class BatchScanner implements Closeable {
     private ByteBuffer bytes(long position, int bytesMin) throws IOException {
         if (position < windowStart || position + bytesMin > windowStart + window.limit()) {
             int size = Math.clamp(limit - position, 0, WINDOW_BYTES);
-            window = window.capacity() < size
-                    ? ByteBuffer.allocate(size)
-                    : window.clear().limit(size);
+            if (window.capacity() < size) {
+                window = Objects.requireNonNullElseGet(WINDOWS.take(), () -> ByteBuffer.allocate(size));
+            }
+            window.clear().limit(size);
             windowStart = position;
             try {
                 Utils.readFully(descriptor().channel(), window, position);
@@ -153,6 +157,10 @@ public final class BatchScanner implements Closeable {
 
     @Override
     public void close() throws IOException {
+        if (window.isDirect()) {
+            WINDOWS.release(window);
+            window = ByteBuffer.allocate(0);
+        }
         if (descriptor != null) {
             descriptor.close();
         }

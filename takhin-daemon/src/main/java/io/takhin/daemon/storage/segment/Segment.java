@@ -35,6 +35,9 @@ public record Segment(
     /** A block ends with the batch that gives it this size. */
     static final int BLOCK_BYTES = 8 << 10;
 
+    private static final long TAIL_BYTES = 16 << 20;
+    private static final long TAIL_MS = 60_000;
+
     /**
      * The times of a segment, in ms since the epoch.
      *
@@ -69,6 +72,12 @@ public record Segment(
 
     public long sizeBytes() {
         return content.bytes();
+    }
+
+    /** Whether an offset is near the end, by the average size of the records, and that was written a short time ago. */
+    public boolean isAtTail(long offset, long nowMs) {
+        double share = (double) (endOffset() - offset) / (endOffset() - baseOffset());
+        return share <= 1 && share * sizeBytes() <= TAIL_BYTES && nowMs - times.writtenMs < TAIL_MS;
     }
 
     /** The time from which retention counts: the largest timestamp, or without one the time of the last append. */

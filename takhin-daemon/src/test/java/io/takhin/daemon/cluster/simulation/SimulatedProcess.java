@@ -150,6 +150,11 @@ final class SimulatedProcess implements NodeTime, NodeThreads {
     }
 
     @Override
+    public Executor tailReads() {
+        return threads;
+    }
+
+    @Override
     public ThreadFactory dedicated() {
         return task -> factory.newThread(() -> threads.execute(task));
     }
