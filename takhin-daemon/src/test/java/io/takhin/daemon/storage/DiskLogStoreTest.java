@@ -60,7 +60,7 @@ class DiskLogStoreTest {
 
             // When
             var recently = List.of(log.isAtTail(0), log.isAtTail(19), log.isAtTail(20));
-            store.time.sleep(120_000);
+            store.time.advanceMs(120_000);
 
             // Then
             assertEquals(List.of(false, true, true), recently);
