@@ -6,6 +6,7 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.storage.DiskLogStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -236,7 +237,7 @@ final class NodeFaults implements FaultHandler {
                     replaced.count == 1 ? replaced.last : replaced.count + " repairs, last: " + replaced.last));
         }
         raftDamage.forEach(text -> reasons.add(new Health.Reason("raft-file-damaged", text)));
-        addFirst(reasons, "log-damaged", damage.get());
+        addFirst(reasons, NodeCondition.Problem.LOG_DAMAGED, damage.get());
         var entries = skipped;
         if (entries.count > 0) {
             reasons.add(new Health.Reason(

@@ -43,6 +43,9 @@ public record NodeCondition(boolean serving, List<Problem> problems) {
         /** The code of a disk that neither completes nor fails a write. */
         public static final String STALLED = "storage-stalled";
 
+        /** The code of a damaged log of which no other node has a copy. */
+        public static final String LOG_DAMAGED = "log-damaged";
+
         private static final String STORAGE = "storage-";
         private static final String OFFLINE = "replica-offline";
     }

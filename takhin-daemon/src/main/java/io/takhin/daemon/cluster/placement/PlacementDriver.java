@@ -19,6 +19,7 @@ import io.takhin.daemon.core.placement.PlacementNode.State;
 import io.takhin.daemon.core.placement.PlacementPlanner;
 import io.takhin.daemon.core.placement.ReplicaOutlook;
 import io.takhin.daemon.core.placement.ReplicaSet;
+import io.takhin.daemon.port.NodeCondition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -164,13 +165,25 @@ public final class PlacementDriver {
                     location.leader().stream().anyMatch(monitor::alive),
                     location.term(),
                     location.members(),
-                    locations.load(number));
+                    locations.load(number),
+                    location.members().size() == 1
+                            && hasDamagedLog(location.members().getFirst()));
         });
+    }
+
+    private Optional<NodeStatus> status(int id) {
+        return id == groups.metadata().nodeId() ? Optional.of(own.get()) : monitor.status(id);
+    }
+
+    private boolean hasDamagedLog(int id) {
+        return status(id).stream()
+                .flatMap(status -> status.condition().problems().stream())
+                .anyMatch(problem -> problem.code().equals(NodeCondition.Problem.LOG_DAMAGED));
     }
 
     private PlacementNode node(NodeAddress voter, ClusterControl control) {
         int id = voter.id();
-        var status = id == groups.metadata().nodeId() ? Optional.of(own.get()) : monitor.status(id);
+        var status = status(id);
         return new PlacementNode(
                 voter,
                 status.map(NodeStatus::rack).orElse(""),

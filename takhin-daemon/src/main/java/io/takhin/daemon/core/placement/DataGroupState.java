@@ -10,11 +10,12 @@ import java.util.List;
  * @param term its term, -1 if unknown
  * @param members the ids of its voters, sorted
  * @param load what its partitions store and are written
+ * @param damaged whether its only member reports a damaged log, so that a copy may have to wait for an operator
  */
-public record DataGroupState(boolean hasLeader, int term, List<Integer> members, DataGroupLoad load) {
+public record DataGroupState(boolean hasLeader, int term, List<Integer> members, DataGroupLoad load, boolean damaged) {
 
     /** A data group of which nothing is known. */
-    static final DataGroupState UNKNOWN = new DataGroupState(false, -1, List.of(), DataGroupLoad.ofSize(0));
+    static final DataGroupState UNKNOWN = new DataGroupState(false, -1, List.of(), DataGroupLoad.ofSize(0), false);
 
     /** Copies the list. */
     public DataGroupState {

@@ -114,10 +114,16 @@ public final class PlacementPlanner {
         private final Set<Integer> receivers = new HashSet<>();
         private int count;
 
-        /** A move that is stuck, because a node or the leader is unreachable, can't hold up the others. */
+        /**
+         * A move that is stuck, because a node or the leader is unreachable or its source is damaged, can't hold up the
+         * others.
+         */
         Copies() {
             for (var group : view.placed) {
-                if (view.state(group).hasLeader() && !view.state(group).isSettled(group) && view.isReachable(group)) {
+                if (view.state(group).hasLeader()
+                        && !view.state(group).damaged()
+                        && !view.state(group).isSettled(group)
+                        && view.isReachable(group)) {
                     receivers.addAll(group.adding(view.state(group).members()));
                     count++;
                 }

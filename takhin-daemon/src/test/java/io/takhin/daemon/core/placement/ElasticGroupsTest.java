@@ -419,7 +419,8 @@ class ElasticGroupsTest {
                     DataGroupLoad.of(image.partitionsOf(number)
                             .map(id -> new DataGroupLoad.Partition(
                                     id.topicId(), id.partition(), loads.getOrDefault(id, Load.NONE)))
-                            .toList()));
+                            .toList()),
+                    false);
         });
     }
 }

@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PlacementPlannerTest {
 
@@ -72,6 +74,25 @@ class PlacementPlannerTest {
         var copying = moves.stream().flatMap(move -> move.adding().stream()).toList();
         assertEquals(2, moves.size());
         assertEquals(Set.copyOf(copying).size(), copying.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyACopyFromAnIntactSourceHoldsUpRepairs(boolean damaged) {
+        // Given
+        grown(4);
+        decide(new MetadataCommand.PlaceGroups(
+                List.of(image.control().placed().getFirst().on(List.of(1, 2, 4)))));
+
+        // When
+        var planner = new PlacementPlanner(
+                image,
+                with(nodes(4), 3, State.LOST),
+                group -> new DataGroupState(
+                        true, 1, group == 0 ? List.of(1) : FIRST, DataGroupLoad.ofSize(GIB), damaged && group == 0));
+
+        // Then
+        assertEquals(damaged ? 1 : 0, planner.nextMoves().size());
     }
 
     @Test
@@ -220,6 +241,6 @@ class PlacementPlannerTest {
 
     private PlacementPlanner planner(List<PlacementNode> nodes, long groupBytes) {
         return new PlacementPlanner(
-                image, nodes, _ -> new DataGroupState(true, 1, FIRST, DataGroupLoad.ofSize(groupBytes)));
+                image, nodes, _ -> new DataGroupState(true, 1, FIRST, DataGroupLoad.ofSize(groupBytes), false));
     }
 }
