@@ -188,6 +188,11 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
+    public Subscription keepRemoved() {
+        return parts.trash().keepRemoved();
+    }
+
+    @Override
     public Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress)
             throws IOException {

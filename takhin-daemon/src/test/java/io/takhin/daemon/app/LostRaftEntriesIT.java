@@ -206,6 +206,7 @@ class LostRaftEntriesIT {
         int damaged = nodes.get(1);
         int absent = nodes.get(2);
         writes.assertRecords(0);
+        cluster.snapshot();
         cluster.stop(lagging);
         writes.produce(List.of("lost"));
         cluster.kill(cluster.ids());
@@ -223,6 +224,9 @@ class LostRaftEntriesIT {
         // When
         cluster.call(lagging, AdminMethods.CLUSTER_RECOVER_GROUP, new ClusterRecoverGroup.Request(group, false, null));
         cluster.start(absent);
+        var trash = cluster.data(absent).resolve("logs/.trash").toFile();
+        cluster.await(
+                "the old replica in the trash", () -> trash.list((_, name) -> name.startsWith("stray-")).length > 0);
         cluster.call(lagging, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, false));
 
         // Then

@@ -96,7 +96,7 @@ public final class ReplicaHosting {
             try {
                 var member = groups.data(placement.group());
                 if (member.isPresent() && isObsolete(member.get(), placement) && !hasLastCopy(member.get())) {
-                    leave(member.get());
+                    leave(member.get(), placement);
                 } else if (placement.has(node.nodeId())
                         && member.filter(RaftReplica::isStopped).isEmpty()) {
                     done.put(
@@ -233,6 +233,17 @@ public final class ReplicaHosting {
                                         .filter(here -> here.machine().image().has(id))
                                         .isEmpty())
                                 .isPresent());
+    }
+
+    /** A data group that was replaced continues from one survivor, which may lack records that this replica has. */
+    private void leave(DataGroupMember member, DataGroupPlacement placement) throws IOException {
+        if (placement.isRetired() || placement.isGivenUp()) {
+            try (var _ = groups.replicas().store().keepRemoved()) {
+                leave(member);
+            }
+        } else {
+            leave(member);
+        }
     }
 
     private void leave(DataGroupMember member) throws IOException {

@@ -164,6 +164,11 @@ public interface ReplicaStore extends LogStore {
         partitions.forEach(task);
     }
 
+    /** Keeps the files of the logs that are removed until the result is closed in the trash for a day. Thread-safe. */
+    default Subscription keepRemoved() {
+        return () -> {};
+    }
+
     /** Starts compactions only of the logs that meet a condition, which replaces the previous one. Thread-safe. */
     default void compactOnlyIf(Predicate<PartitionId> condition) {}
 

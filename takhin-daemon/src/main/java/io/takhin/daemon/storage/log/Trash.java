@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.port.Subscription;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ public final class Trash {
     private final Path directory;
     private final Time time;
     private final AtomicLong count = new AtomicLong();
+    private final AtomicLong keepers = new AtomicLong();
 
     /** When to delete each entry, on the monotonic clock. */
     private final Map<Path, Long> dueNanos = new ConcurrentHashMap<>();
@@ -72,7 +74,7 @@ public final class Trash {
 
     /** Removes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
     public Path take(Path victim, long delayMs) throws IOException {
-        boolean keeps = keepsTruncated() && Files.isDirectory(victim);
+        boolean keeps = (keepsTruncated() || keepers.get() > 0) && Files.isDirectory(victim);
         var target = free(keeps ? KEPT : "", victim);
         try {
             Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE);
@@ -111,6 +113,12 @@ public final class Trash {
     /** Sets whether the ends and directories of logs that are removed within the next day are kept. */
     public void keepTruncated(boolean keep) {
         keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
+    }
+
+    /** Keeps the directories that are removed until the result is closed, once. */
+    public Subscription keepRemoved() {
+        keepers.incrementAndGet();
+        return keepers::decrementAndGet;
     }
 
     private boolean keepsTruncated() {
