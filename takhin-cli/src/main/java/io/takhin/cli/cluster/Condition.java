@@ -48,6 +48,7 @@ sealed interface Condition {
             "mirror-failing",
             "not-compacted",
             "replica-repaired",
+            "raft-file-damaged",
             "logs-lost",
             "deletion-paused",
             "transaction-overdue");

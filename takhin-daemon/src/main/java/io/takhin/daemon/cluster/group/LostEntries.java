@@ -148,7 +148,8 @@ public final class LostEntries {
                                 + ". Start " + absent + "; or, to accept the loss, " + acceptance(group));
             case VotingRule.Lost(var after) ->
                 Optional.of(group.name() + " has lost its entries from " + (after.index() + 1)
-                        + " on all voters; here, " + doubt.cause() + ". To accept the loss, " + acceptance(group));
+                        + " on: the log of each voter is damaged or ends there or before; here, " + doubt.cause()
+                        + ". To accept the loss, " + acceptance(group));
         };
     }
 
