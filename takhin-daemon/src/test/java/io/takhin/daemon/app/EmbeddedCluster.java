@@ -58,9 +58,12 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("takhin.await", 120));
 
-    /** Ratis logs the excluded ones without any fault, when leaders change. */
+    /**
+     * Ratis logs the excluded ones without any fault, when leaders change. Debug lines pass while the log is being
+     * configured.
+     */
     private static final Pattern STACK_TRACE =
-            Pattern.compile("(?m)^\\d(?!.*Failed to (step down|startLeaderElection)).*\n.*\n\tat .*");
+            Pattern.compile("(?m)^\\d(?!\\S* DEBUG |.*Failed to (step down|startLeaderElection)).*\n.*\n\tat .*");
 
     private static final String KEY = "cluster.pem";
 
