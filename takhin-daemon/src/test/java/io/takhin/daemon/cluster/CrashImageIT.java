@@ -12,6 +12,7 @@ import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.RecordedFaults;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ class CrashImageIT {
             try {
                 copyOnce(from, to);
                 return;
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException | UncheckedIOException e) {
                 if (attempt == 10) {
                     throw e;
                 }
