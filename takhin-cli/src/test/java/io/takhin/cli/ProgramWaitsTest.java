@@ -39,7 +39,7 @@ class ProgramWaitsTest {
             "Promotion",
             // Another thread is ending the process.
             "Serve",
-            // Parks until a heartbeat is due; new entries and replies unpark it.
+            // Parks until a retry is due; new entries and replies unpark it.
             "PeerAppender");
 
     private static final Set<String> TIMED_METHODS = Set.of("sleep", "parkNanos", "parkUntil", "yield", "onSpinWait");

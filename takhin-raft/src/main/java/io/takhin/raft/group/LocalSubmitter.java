@@ -66,8 +66,8 @@ public final class LocalSubmitter {
     }
 
     /**
-     * Fails requests that are older than the timeout; to be called about once a second. A timer per request would wake
-     * up a thread for each.
+     * Fails requests that are older than the timeout; to be called every few seconds. A timer per request would wake up
+     * a thread for each.
      */
     public void failExpired() {
         long now = System.nanoTime();

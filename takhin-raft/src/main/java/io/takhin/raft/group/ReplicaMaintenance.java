@@ -32,7 +32,7 @@ public interface ReplicaMaintenance {
 
     /**
      * Fails submitted entries that no majority has answered in time, and frees the memory of those that were applied;
-     * to be called about once a second.
+     * to be called every few seconds.
      */
     void failExpired();
 }

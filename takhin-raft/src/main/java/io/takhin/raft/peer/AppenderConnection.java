@@ -16,13 +16,11 @@ final class AppenderConnection implements AutoCloseable {
 
     private final PeerServer rpc;
     private final FollowerInfo follower;
-    private final String use;
     private volatile @Nullable PeerConnection connection;
 
-    AppenderConnection(PeerServer rpc, FollowerInfo follower, String use) {
+    AppenderConnection(PeerServer rpc, FollowerInfo follower) {
         this.rpc = rpc;
         this.follower = follower;
-        this.use = use;
     }
 
     /** Whether a request of this size can be sent without opening a connection or waiting for the follower. */
@@ -37,7 +35,7 @@ final class AppenderConnection implements AutoCloseable {
             return had;
         }
         close();
-        var opened = rpc.open(follower.getId(), use);
+        var opened = rpc.open(follower.getId());
         connection = opened;
         return opened;
     }

@@ -2,12 +2,16 @@ package io.takhin.raft.peer;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Sends a follower the new commit index soon when no further entry carries it: a follower applies only what it knows to
- * be committed (Raft §5.3), and the next heartbeat may be half an election timeout away. Thread-safe.
+ * be committed (Raft §5.3), and the next heartbeat may be half an election timeout away.
+ *
+ * <p>Within a stream of entries, the commit index advances in steps of the same length as that wait. The follower then
+ * applies several entries each time it wakes up. Thread-safe, but one thread at a time may send.
  */
 final class CommitIndexNotifier {
     /** The wait after an entry that came after a pause, such as a change of metadata. No other is likely to follow. */
@@ -21,18 +25,34 @@ final class CommitIndexNotifier {
 
     private static final int BULK_BYTES = 16 << 10;
 
+    /**
+     * The most that a follower is kept from applying. It has to fit the entries that the follower keeps on the heap.
+     */
+    private static final int WITHHELD_BYTES_MAX = 512 << 10;
+
     private final LogAppender appender;
     private final PeerTimer watch;
+    private final LongSupplier nanoTime;
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private volatile long sentIndex = -1;
-    private volatile long entryNanos = System.nanoTime();
+    private volatile long entryNanos;
 
     /** When no further entry is expected any more. */
-    private volatile long dueNanos = entryNanos;
+    private volatile long dueNanos;
 
-    CommitIndexNotifier(LogAppender appender, PeerTimer watch) {
+    /** When {@link #sentIndex} last advanced. */
+    private long advancedNanos;
+
+    /** The size of the entries that were sent since; at the maximum after a heartbeat. */
+    private long withheldBytes = WITHHELD_BYTES_MAX;
+
+    CommitIndexNotifier(LogAppender appender, PeerTimer watch, LongSupplier nanoTime) {
         this.appender = appender;
         this.watch = watch;
+        this.nanoTime = nanoTime;
+        this.entryNanos = nanoTime.getAsLong();
+        this.dueNanos = entryNanos;
+        this.advancedNanos = entryNanos;
     }
 
     /** How long to wait for the next request after one with entries that came after a pause, in ms. */
@@ -41,9 +61,17 @@ final class CommitIndexNotifier {
         return pauseMs < waitMs ? waitMs : ALONE_MS;
     }
 
+    /** The commit index for a request with one entry of this size, when the leader's is {@code committed}. */
+    long toSend(long committed, int bytes) {
+        long stepMs = bytes >= BULK_BYTES ? BULK_MS : STEADY_MS;
+        boolean isDue = withheldBytes >= WITHHELD_BYTES_MAX
+                || nanoTime.getAsLong() - advancedNanos >= TimeUnit.MILLISECONDS.toNanos(stepMs);
+        return isDue ? committed : Math.min(committed, sentIndex);
+    }
+
     /** Called before a request is sent. */
     void sending(AppendEntriesRequestProto request) {
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         long waitMs = STEADY_MS;
         if (request.getEntriesCount() > 0) {
             waitMs = waitMs(request.getSerializedSize(), TimeUnit.NANOSECONDS.toMillis(now - entryNanos));
@@ -51,15 +79,22 @@ final class CommitIndexNotifier {
         }
         dueNanos = now + TimeUnit.MILLISECONDS.toNanos(waitMs);
         if (request.hasPreviousLog()) {
+            if (request.getLeaderCommit() > sentIndex) {
+                advancedNanos = now;
+                withheldBytes = 0;
+            }
             sentIndex = request.getLeaderCommit();
         }
+        // A heartbeat may be for a read that waits on the follower.
+        withheldBytes =
+                request.getEntriesCount() == 0 ? WITHHELD_BYTES_MAX : withheldBytes + request.getSerializedSize();
     }
 
     /** Called when the follower has answered. */
     void answered() {
 
         if (sentIndex < appender.getFollower().getMatchIndex() && checkScheduled.compareAndSet(false, true)) {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(dueNanos - System.nanoTime());
+            long leftMs = TimeUnit.NANOSECONDS.toMillis(dueNanos - nanoTime.getAsLong());
             // If the entry has taken long, others are probably queued behind it.
             watch.after(leftMs <= -STEADY_MS ? STEADY_MS : Math.max(0, leftMs) + 1, this::check);
         }
@@ -70,7 +105,7 @@ final class CommitIndexNotifier {
         if (!appender.isRunning()) {
             return;
         }
-        if (System.nanoTime() - dueNanos >= 0
+        if (nanoTime.getAsLong() - dueNanos >= 0
                 && sentIndex < appender.getRaftLog().getLastCommittedIndex()) {
             // The reply to this heartbeat triggers another check, in case more was committed meanwhile.
             appender.triggerHeartbeat();

@@ -25,14 +25,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the leader's log to one follower (Raft §5.3). Several requests are in flight at once; heartbeats have a
- * connection of their own. The appender's thread, which is Ratis's, sends, and alone decides where to continue after a
- * failure; {@link AppendReplyHandler} handles the replies on the connection's thread. A new entry that fits into the
- * socket's buffer is sent by the thread that appended it, since waking another costs as much as sending.
+ * separate connection, and {@link Heartbeats} sends the periodic ones. The appender's thread, which is Ratis's, sends,
+ * and alone decides where to continue after a failure; {@link AppendReplyHandler} handles the replies on the
+ * connection's thread. A new entry that fits into the socket's buffer is sent by the thread that appended it, since
+ * waking another costs as much as sending.
  *
  * <p>After a failure, requests are sent again from the first that was not answered: a follower accepts entries that it
  * already has.
  */
-final class PeerAppender extends LogAppenderBase {
+final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerAppender.class);
 
@@ -45,11 +46,17 @@ final class PeerAppender extends LogAppenderBase {
     /** Larger entries are sent to the followers in parallel, because copying them costs more than waking threads. */
     private static final int AT_ONCE_BYTES_MAX = 1 << 20;
 
+    /** The longest wait of the thread, after which it looks for requests that the follower has not answered. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Larger than any heartbeat, which has the commit index and the address of each member. */
+    private static final int HEARTBEAT_BYTES_MAX = 4 << 10;
+
     /** One in this many requests with a single entry also carries the commit indexes of all members. */
     private static final int COMMITS_INTERVAL = 16;
 
     private final AppenderConnection entries;
-    private final AppenderConnection heartbeats;
+    private final PeerServer rpc;
     private final AppendBackoff backoff;
     private final InFlightRequests inFlight = new InFlightRequests();
     private final SnapshotNotifier snapshots;
@@ -69,12 +76,11 @@ final class PeerAppender extends LogAppenderBase {
 
     PeerAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
         super(division, leader, follower);
-        var rpc = (PeerServer) division.getRaftServer().getServerRpc();
-        this.entries = new AppenderConnection(rpc, follower, "entries");
-        this.heartbeats = new AppenderConnection(rpc, follower, "beats");
+        this.rpc = (PeerServer) division.getRaftServer().getServerRpc();
+        this.entries = new AppenderConnection(rpc, follower);
         this.backoff = new AppendBackoff(division.getRaftServer().getProperties());
         this.snapshots = new SnapshotNotifier(this, rpc);
-        this.commits = new CommitIndexNotifier(this, rpc.watch());
+        this.commits = new CommitIndexNotifier(this, rpc.watch(), System::nanoTime);
         this.replies = new AppendReplyHandler(this, inFlight, commits, this::getNextIndexForInconsistency, this::wake);
     }
 
@@ -141,7 +147,8 @@ final class PeerAppender extends LogAppenderBase {
                 || !entries.hasRoomFor(entry.getSerializedSize())) {
             return null;
         }
-        return Commits.request(this, previous, entry, next % COMMITS_INTERVAL == 0);
+        long committed = commits.toSend(Math.min(log.getLastCommittedIndex(), next - 1), entry.getSerializedSize());
+        return Commits.request(this, previous, entry, committed, next % COMMITS_INTERVAL == 0);
     }
 
     private void wake() {
@@ -153,6 +160,7 @@ final class PeerAppender extends LogAppenderBase {
     @Override
     public void run() throws IOException {
         thread = Thread.currentThread();
+        rpc.heartbeats().add(this);
         try {
             while (isRunning() && !Thread.currentThread().isInterrupted()) {
                 signaled.set(false);
@@ -163,7 +171,8 @@ final class PeerAppender extends LogAppenderBase {
                 }
             }
         } finally {
-            closeLinks();
+            rpc.heartbeats().remove(this);
+            entries.close();
         }
     }
 
@@ -214,9 +223,47 @@ final class PeerAppender extends LogAppenderBase {
                 return backoff.remainingNanos();
             }
         }
-        return hasAppendEntries() && inFlight.size() < WINDOW
-                ? 0
-                : Math.max(1, TimeUnit.MILLISECONDS.toNanos(getHeartbeatWaitTimeMs()));
+        return hasAppendEntries() && inFlight.size() < WINDOW ? 0 : IDLE_NANOS;
+    }
+
+    @Override
+    public long heartbeatDueMs() {
+        // Entries do not replace heartbeats while the follower is too slow to answer them.
+        return inFlight.isEmpty() ? untilHeartbeatMs() : Math.min(untilHeartbeatMs(), getHeartbeatWaitTimeMs());
+    }
+
+    private long untilHeartbeatMs() {
+        return Heartbeats.INTERVAL_MS - getFollower().getLastRpcSendTime().elapsedTimeMs();
+    }
+
+    @Override
+    public Optional<Heartbeats.Heartbeat> takeHeartbeat() throws IOException {
+        if (!sending.tryLock()) {
+            return Optional.empty();
+        }
+        try {
+            if (!isRunning() || backoff.remainingNanos() > 0) {
+                return Optional.empty();
+            }
+            var connection = rpc.heartbeatsTo(getFollowerId()).ifOpen();
+            if (connection.isEmpty()
+                    || inFlight.failure().isPresent()
+                    || shouldInstallSnapshot(true)
+                    || (hasAppendEntries() && inFlight.size() < WINDOW)) {
+                triggerHeartbeat();
+                wake();
+                return Optional.empty();
+            }
+            if (!connection.get().hasRoomFor(HEARTBEAT_BYTES_MAX)) {
+                return Optional.empty();
+            }
+            var request = newAppendEntriesRequest(calls.get(), true);
+            var sent = track(request);
+            return Optional.of(
+                    new Heartbeats.Heartbeat(connection.get(), request, reply -> replies.handle(sent, reply)));
+        } finally {
+            sending.unlock();
+        }
     }
 
     /** Ratis waits half of this node's election timeout, which is too long for a follower with a shorter one. */
@@ -227,8 +274,7 @@ final class PeerAppender extends LogAppenderBase {
         if (excessMs <= 0) {
             return waitMs;
         }
-        long sinceSentMs = getFollower().getLastRpcSendTime().elapsedTimeMs();
-        return Math.min(waitMs, RaftRpc.ELECTION_SHORTEST.toMillis() / 2 - sinceSentMs);
+        return Math.min(waitMs, untilHeartbeatMs());
     }
 
     private void heartbeatWhenDue() throws IOException {
@@ -243,7 +289,23 @@ final class PeerAppender extends LogAppenderBase {
         }
         int count = request.getEntriesCount();
         // Opened first, because that may fail: from here on the connection fails the requests that count as sent.
-        var connection = (count == 0 ? heartbeats : entries).get();
+        var connection = count == 0 ? rpc.heartbeatsTo(getFollowerId()).get() : entries.get();
+        var sent = track(request);
+        var _ = connection
+                .call(PeerFrameType.APPEND, request, AppendEntriesReplyProto.parser())
+                .whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        replies.handle(sent, reply);
+                    } else if (count > 0) {
+                        inFlight.failed(sent, Optional.empty());
+                        wake();
+                    }
+                });
+    }
+
+    /** Records that a request is sent. Callers must hold {@link #sending}. */
+    private InFlightRequests.Sent track(AppendEntriesRequestProto request) {
+        int count = request.getEntriesCount();
         calls.incrementAndGet();
         resetHeartbeatTrigger();
         commits.sending(request);
@@ -257,16 +319,7 @@ final class PeerAppender extends LogAppenderBase {
             inFlight.add(sent);
             getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
         }
-        var _ = connection
-                .call(PeerFrameType.APPEND, request, AppendEntriesReplyProto.parser())
-                .whenComplete((reply, failure) -> {
-                    if (failure == null) {
-                        replies.handle(sent, reply);
-                    } else if (count > 0) {
-                        inFlight.failed(sent, Optional.empty());
-                        wake();
-                    }
-                });
+        return sent;
     }
 
     private void handleFailure() {
@@ -300,12 +353,8 @@ final class PeerAppender extends LogAppenderBase {
     public CompletableFuture<LifeCycle.State> stopAsync() {
         var stopped = super.stopAsync();
         // The thread may be blocked on a follower that does not read.
-        closeLinks();
-        return stopped;
-    }
-
-    private void closeLinks() {
         entries.close();
-        heartbeats.close();
+        wake();
+        return stopped;
     }
 }

@@ -4,6 +4,7 @@ import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +37,10 @@ final class PeerConnection implements AutoCloseable {
     private final AtomicLong unansweredBytes = new AtomicLong();
     private final long openedNanos = System.nanoTime();
     private volatile long answeredNanos = openedNanos;
+
+    /** When a request was last sent while none was pending. */
+    private volatile long busyNanos = openedNanos;
+
     private volatile @Nullable IOException broken;
 
     private PeerConnection(PeerChannel channel, RaftMember peer, String address, PeerTimer watch) {
@@ -98,6 +103,11 @@ final class PeerConnection implements AutoCloseable {
         return System.nanoTime() - answeredNanos;
     }
 
+    /** Whether requests have been pending for a time without an answer to any of them. */
+    boolean isStuck(long forNanos) {
+        return !waiting.isEmpty() && System.nanoTime() - busyNanos > forNanos && silentNanos() > forNanos;
+    }
+
     long ageNanos() {
         return System.nanoTime() - openedNanos;
     }
@@ -117,6 +127,15 @@ final class PeerConnection implements AutoCloseable {
         return send(call -> channel.write(kind, call, request))
                 .whenComplete((_, _) -> unansweredBytes.addAndGet(-bytes))
                 .thenCompose(answer -> parsed(answer, parser));
+    }
+
+    /** Sends a request of these bytes, like the other method. */
+    CompletableFuture<byte[]> call(PeerFrameType kind, ByteBuffer request) {
+        int bytes = request.remaining();
+        unansweredBytes.addAndGet(bytes);
+        return send(call -> channel.write(kind, call, request))
+                .whenComplete((_, _) -> unansweredBytes.addAndGet(-bytes))
+                .thenApply(PeerFrame::body);
     }
 
     /**
@@ -140,6 +159,9 @@ final class PeerConnection implements AutoCloseable {
     private CompletableFuture<PeerFrame> send(Write request) {
         long call = calls.incrementAndGet();
         var frame = new CompletableFuture<PeerFrame>();
+        if (waiting.isEmpty()) {
+            busyNanos = System.nanoTime();
+        }
         waiting.put(call, frame);
         var failure = broken;
         if (failure != null) {

@@ -30,6 +30,9 @@ enum PeerFrameType {
      * on unchanged.
      */
     RELAY(11, Integer.BYTES),
+    /** The heartbeats of several Raft groups, see {@link HeartbeatBatch}. */
+    HEARTBEATS(12, HeartbeatBatch.BYTES_MAX),
+
     /** The answer: the protocol buffer that belongs to the request, or the bytes that belong to the message. */
     ANSWER(100, PeerChannel.FRAME_BYTES_MAX),
     /** A failure to answer, see {@link PeerFailure}. */

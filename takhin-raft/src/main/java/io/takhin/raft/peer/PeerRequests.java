@@ -83,6 +83,16 @@ final class PeerRequests {
         return server.appendEntriesAsync(request);
     }
 
+    /** Whether the sender is this node's leader in its present term, so that its heartbeat changes no file. */
+    boolean isFromKnownLeader(AppendEntriesRequestProto request) throws IOException {
+        var info = division(request.getServerRequest()).getInfo();
+        var leader = info.getLeaderId();
+        return info.isFollower()
+                && info.getCurrentTerm() == request.getLeaderTerm()
+                && leader != null
+                && leader.toByteString().equals(request.getServerRequest().getRequestorId());
+    }
+
     private static LogGuard guard(RaftServer.Division division) throws IOException {
         try {
             return LogGuard.of(division);

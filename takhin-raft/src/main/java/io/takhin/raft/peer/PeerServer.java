@@ -37,9 +37,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The transport between a Raft server and its peers. Elections and reads share one connection per peer; each appender
- * has its own, so that entries delay neither votes nor other groups. Thread-safe; requests block the caller until the
- * answer or the timeout in the settings.
+ * The transport between a Raft server and its peers. Elections and reads share one connection per peer, and heartbeats
+ * another; each appender has its own, so that entries delay neither votes nor other groups. Thread-safe; requests block
+ * the caller until the answer or the timeout in the settings.
  */
 final class PeerServer implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
@@ -50,12 +50,15 @@ final class PeerServer implements RaftServerRpc, RaftServerAsynchronousProtocol 
     private final TimeDuration timeout;
     private final ConcurrentMap<RaftPeerId, RaftMember> peers = new ConcurrentHashMap<>();
     private final ConcurrentMap<RaftPeerId, SharedPeerConnection> slots = new ConcurrentHashMap<>();
+    private final ConcurrentMap<RaftPeerId, SharedPeerConnection> heartbeatConnections = new ConcurrentHashMap<>();
+    private final Heartbeats heartbeats;
 
     PeerServer(RpcType type, RaftServer server, PeerPort port) {
         this.type = type;
         this.server = server;
         this.port = port;
         this.watch = port.watch();
+        this.heartbeats = new Heartbeats(watch);
         this.timeout = RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties());
     }
 
@@ -146,20 +149,34 @@ final class PeerServer implements RaftServerRpc, RaftServerAsynchronousProtocol 
 
     private <T> CompletableFuture<T> send(
             PeerFrameType kind, MessageLite request, RaftRpcRequestProto header, Parser<T> parser) throws IOException {
-        var connection = connection(RaftPeerId.valueOf(header.getReplyId()));
+        var connection =
+                shared(slots, RaftPeerId.valueOf(header.getReplyId()), "votes").get();
         return connection.within(
                 Duration.ofMillis(timeout.toLong(TimeUnit.MILLISECONDS)), connection.call(kind, request, parser));
     }
 
-    private PeerConnection connection(RaftPeerId id) throws IOException {
+    private SharedPeerConnection shared(ConcurrentMap<RaftPeerId, SharedPeerConnection> all, RaftPeerId id, String use)
+            throws IOException {
         var peer = peer(id);
-        var slot = slots.compute(id, (_, had) -> {
+        return all.compute(id, (_, had) -> {
             if (had != null && had.peer().address().equals(peer.address())) {
                 return had;
             }
-            return new SharedPeerConnection(peer, "votes", watch);
+            return new SharedPeerConnection(peer, use, watch);
         });
-        return slot.get();
+    }
+
+    /** The connection for the heartbeats of all Raft groups to a peer. One that no longer answers is replaced. */
+    SharedPeerConnection heartbeatsTo(RaftPeerId id) throws IOException {
+        var shared = shared(heartbeatConnections, id, "beats");
+        shared.ifOpen()
+                .filter(open -> open.isStuck(AppenderConnection.SILENT_NANOS))
+                .ifPresent(PeerConnection::close);
+        return shared;
+    }
+
+    Heartbeats heartbeats() {
+        return heartbeats;
     }
 
     private RaftMember peer(RaftPeerId id) throws IOException {
@@ -174,14 +191,15 @@ final class PeerServer implements RaftServerRpc, RaftServerAsynchronousProtocol 
         return watch;
     }
 
-    /** Opens a separate connection to a peer. */
-    PeerConnection open(RaftPeerId id, String use) throws IOException {
-        return PeerConnection.open(peer(id), use, watch);
+    /** Opens a connection for the entries of one Raft group. */
+    PeerConnection open(RaftPeerId id) throws IOException {
+        return PeerConnection.open(peer(id), "entries", watch);
     }
 
     @Override
     public void close() {
         port.close();
         slots.values().forEach(SharedPeerConnection::close);
+        heartbeatConnections.values().forEach(SharedPeerConnection::close);
     }
 }

@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSocket;
 import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
@@ -20,7 +21,6 @@ import org.apache.ratis.server.raftlog.segmented.LogWriting;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.JavaUtils;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,15 +39,14 @@ final class PeerSession implements AutoCloseable {
     private final PeerTimer watch;
     private final ClosedConnectionLog log;
     private final InetAddress address;
-
-    /** The header of the first append request: a leader has its own connections for each Raft group. */
-    private @Nullable RaftRpcRequestProto appender;
+    private final IncomingAppends appends;
 
     PeerSession(SocketChannel socket, PeerPort port, PeerPort.Service service, ClosedConnectionLog log) {
         this.socket = socket;
         this.log = log;
         this.address = socket.socket().getInetAddress();
         this.port = port;
+        this.appends = new IncomingAppends(port);
         this.service = service;
         this.watch = service.watch();
     }
@@ -69,9 +68,7 @@ final class PeerSession implements AutoCloseable {
                 }
             } finally {
                 watch.gate().disconnected(channel.caller());
-                if (appender != null) {
-                    port.requests().disconnected(appender);
-                }
+                appends.disconnected();
             }
         } catch (NewcomerException e) {
             serve(e.connection());
@@ -121,19 +118,14 @@ final class PeerSession implements AutoCloseable {
             case APPEND -> {
                 var request = frame.message(AppendEntriesRequestProto.parser());
                 caller.check(request.getServerRequest());
-                if (appender == null) {
-                    // Copied, because a parsed message refers to its whole frame.
-                    appender = RaftRpcRequestProto.parseFrom(
-                            request.getServerRequest().toByteArray());
-                }
                 if (request.getEntriesCount() == 0 || !channel.hasMore()) {
-                    LogWriting.inCallerThread(
-                            () -> answer(channel, frame, () -> port.requests().append(request)));
+                    LogWriting.inCallerThread(() -> answer(channel, frame, () -> appends.append(request)));
                 } else {
                     // While another thread writes, this one receives further entries, so that one fsync covers both.
-                    answer(channel, frame, () -> port.requests().append(request));
+                    answer(channel, frame, () -> appends.append(request));
                 }
             }
+            case HEARTBEATS -> answerHeartbeats(channel, caller, frame);
             case VOTE -> {
                 var request = frame.message(RequestVoteRequestProto.parser());
                 caller.check(request.getServerRequest());
@@ -184,6 +176,22 @@ final class PeerSession implements AutoCloseable {
             case RELAY -> relay(channel, caller, frame);
             case ANSWER, FAILURE -> throw new PeerProtocolException("an answer without a request");
         }
+    }
+
+    private void answerHeartbeats(PeerChannel channel, SessionCaller caller, PeerFrame frame) throws IOException {
+        var requests = HeartbeatBatch.read(frame.body(), AppendEntriesRequestProto.parser());
+        caller.requireMember();
+        for (var request : requests) {
+            caller.check(request.getServerRequest());
+            if (request.getEntriesCount() > 0) {
+                throw new PeerProtocolException("a heartbeat with entries");
+            }
+        }
+        PeerSession.<List<AppendEntriesReplyProto>>answer(
+                channel,
+                frame,
+                () -> appends.heartbeats(requests),
+                replies -> channel.write(PeerFrameType.ANSWER, frame.call(), HeartbeatBatch.toBytes(replies)));
     }
 
     /** Relays the connection of a member to another member until it ends. A relay always connects directly. */

@@ -2,6 +2,8 @@ package io.takhin.raft.peer;
 
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +39,20 @@ final class SharedPeerConnection implements AutoCloseable {
         return had != null && had.isOpen() ? had : connect();
     }
 
+    /** The connection if it is open. Does not block. */
+    Optional<PeerConnection> ifOpen() {
+        var had = connection;
+        return had != null && had.isOpen() ? Optional.of(had) : Optional.empty();
+    }
+
     private PeerConnection connect() throws IOException {
-        connecting.lock();
+        try {
+            // A leader that steps down interrupts its appenders, and waits for them before it votes.
+            connecting.lockInterruptibly();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for a connection to node " + peer.id());
+        }
         try {
             var had = connection;
             if (had != null && had.isOpen()) {

@@ -39,7 +39,7 @@ class AppendReplyHandlerTest {
             var handler = new AppendReplyHandler(
                     appender,
                     new InFlightRequests(),
-                    new CommitIndexNotifier(appender, timer),
+                    new CommitIndexNotifier(appender, timer, System::nanoTime),
                     (first, _) -> first,
                     () -> {});
             var reply = AppendEntriesReplyProto.newBuilder()

@@ -38,16 +38,16 @@ public final class Commits {
      * Creates the request that sends a follower one entry of the leader's term; null for any other entry, and while the
      * follower is catching up.
      *
+     * @param committed the commit index that it carries, at most the index of {@code previous}
      * @param withCommits whether it has the commit indexes of all members, which cost more than the rest of the request
      */
     public static @Nullable AppendEntriesRequestProto request(
-            LogAppender appender, TermIndex previous, LogEntryProto entry, boolean withCommits) {
+            LogAppender appender, TermIndex previous, LogEntryProto entry, long committed, boolean withCommits) {
         var server = appender.getServer();
         long term = ((LeaderStateImpl) appender.getLeaderState()).getCurrentTerm();
         if (entry.getTerm() != term || !((FollowerInfoImpl) appender.getFollower()).isCaughtUp()) {
             return null;
         }
-        long committed = Math.min(server.getRaftLog().getLastCommittedIndex(), previous.getIndex());
         return ServerProtoUtils.toAppendEntriesRequestProto(
                 server.getMemberId(),
                 appender.getFollowerId(),
