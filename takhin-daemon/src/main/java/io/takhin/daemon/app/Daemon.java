@@ -257,7 +257,7 @@ final class Daemon implements AutoCloseable {
             reports.start();
             backup.start();
             if (withConsensus) {
-                new RedirectWatch(() -> redirectReason(opened), this::redirect, closed::get).start();
+                new RedirectWatch(opened, () -> redirectReason(opened), this::redirect, closed::get).start();
             }
         } catch (UnsupportedLevelException e) {
             awaitNewerRelease(String.valueOf(e.getMessage()));

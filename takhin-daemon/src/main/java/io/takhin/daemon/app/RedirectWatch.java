@@ -1,7 +1,8 @@
 package io.takhin.daemon.app;
 
+import io.takhin.daemon.port.Backend;
 import java.util.Optional;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -19,29 +20,48 @@ final class RedirectWatch {
     /** The node is isolated once it has known no leader for some time, which no event reports. */
     private static final long INTERVAL_MS = 100;
 
+    /** At rest only a disk that hangs causes no event. */
+    private static final long INTERVAL_AT_REST_MS = 2000;
+
+    private final Backend backend;
     private final Supplier<Optional<String>> reason;
     private final Consumer<Optional<String>> redirect;
     private final BooleanSupplier closed;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("takhin-redirect-watch").factory());
+    private final Semaphore unsettled = new Semaphore(0);
     private Optional<String> current = Optional.empty();
 
     /** Passes each new reason to {@code redirect}; none means that clients are served again. */
-    RedirectWatch(Supplier<Optional<String>> reason, Consumer<Optional<String>> redirect, BooleanSupplier closed) {
+    RedirectWatch(
+            Backend backend,
+            Supplier<Optional<String>> reason,
+            Consumer<Optional<String>> redirect,
+            BooleanSupplier closed) {
+        this.backend = backend;
         this.reason = reason;
         this.redirect = redirect;
         this.closed = closed;
     }
 
     void start() {
-        var _ = thread.scheduleWithFixedDelay(this::check, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        Thread.ofPlatform().daemon().name("takhin-redirect-watch").start(this::run);
     }
 
-    private void check() {
-        if (closed.getAsBoolean()) {
-            thread.shutdown();
-        } else {
-            set(reason.get());
+    private void run() {
+        try (var _ = backend.onCluster(this::clusterChanged)) {
+            while (!closed.getAsBoolean()) {
+                set(reason.get());
+                boolean resting = current.isEmpty() && backend.isAtRest();
+                var _ = unsettled.tryAcquire(resting ? INTERVAL_AT_REST_MS : INTERVAL_MS, TimeUnit.MILLISECONDS);
+                unsettled.drainPermits();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void clusterChanged() {
+        if (!backend.isAtRest()) {
+            unsettled.release();
         }
     }
 

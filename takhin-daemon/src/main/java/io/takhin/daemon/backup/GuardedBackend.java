@@ -380,6 +380,11 @@ final class GuardedBackend implements Backend {
     }
 
     @Override
+    public boolean isAtRest() {
+        return backend.isAtRest();
+    }
+
+    @Override
     public boolean isIsolated() {
         return backend.isIsolated();
     }

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 final class MaintenanceTasks implements MemberTasks.Schedule {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
     private final RaftOptions options;
     private final RaftGroups groups;
@@ -50,6 +51,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     private final FreeSpaceGuard space;
     private final Clock clock;
     private final RetentionLimit retention;
+    private final PacedTasks paced;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
     /** The data groups whose topics matched the metadata in the last run of {@link #reconcile}, which owns this. */
@@ -80,14 +82,15 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         this.space = ports.space();
         this.clock = ports.clock();
         this.retention = ports.retention();
+        this.paced = new PacedTasks(groups.signals()::isAtRest);
     }
 
     void start() {
         groups.replicas().store().compactOnlyIf(this::mayCompact);
-        every(Duration.ofMillis(500), "check free space", space::check);
+        every(Duration.ofMillis(500), Duration.ofSeconds(1), "check free space", this::checkSpace);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
-        every(Duration.ofSeconds(1), "expire requests", groups::failExpired);
-        every(Duration.ofSeconds(1), "renew the metadata lease", groups.lease()::renew);
+        every(Duration.ofSeconds(1), Duration.ofSeconds(3), "expire requests", groups::failExpired);
+        every(Duration.ofSeconds(1), Duration.ofSeconds(2), "renew the metadata lease", groups.lease()::renew);
         member.start(this);
         every(
                 Duration.ofMillis(500),
@@ -99,7 +102,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 () -> each(groups.data().stream(), ReplicaMaintenance::recover));
         onChange("open and remove replicas", hosting);
         every(Duration.ofSeconds(1), "place topics", this::reconcile);
-        every(
+        always(
                 options.tuning().snapshotInterval(),
                 "take snapshots",
                 () -> groups.all()
@@ -114,7 +117,8 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                         .forEach(group -> group.states().snapshot()));
         scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
         scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);
-        every(ProducerMemory.CHECK_INTERVAL, "free memory of producers", this::freeProducerMemory);
+        always(ProducerMemory.CHECK_INTERVAL, "free memory of producers", this::freeProducerMemory);
+        threads.every(PacedTasks.TICK, paced::tick);
     }
 
     /** Starts no more tasks; those that run continue. */
@@ -125,11 +129,23 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     @Override
     public void onChange(String what, Runnable task) {
-        subscriptions.add(groups.signals().onCluster(new SerialTask(what, task, threads.work())::changed));
+        var serial = new SerialTask(what, task, threads.work());
+        subscriptions.add(groups.signals().onCluster(() -> {
+            if (!groups.signals().isAtRest()) {
+                serial.changed();
+            }
+        }));
+        // Some decisions depend on the time that has passed.
+        paced.add(RECHECK_INTERVAL, RECHECK_INTERVAL, serial::start);
     }
 
     @Override
-    public void every(Duration interval, String what, Runnable task) {
+    public void every(Duration interval, Duration intervalAtRest, String what, Runnable task) {
+        paced.add(interval, intervalAtRest, new SerialTask(what, task, threads.work())::start);
+    }
+
+    /** Runs a task that depends on records instead of the cluster's state, so its interval is the same at rest. */
+    private void always(Duration interval, String what, Runnable task) {
         threads.every(interval, new SerialTask(what, task, threads.work())::start);
     }
 
@@ -138,13 +154,21 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
      */
     private void scanEvery(Duration interval, String what, Consumer<DataGroupMember> scan) {
         var scannedNanos = new AtomicLong(groups.time().nanoTime());
-        every(interval, what, () -> {
+        always(interval, what, () -> {
             long now = groups.time().nanoTime();
             if (PartitionScans.mayRepeat(groups.image().partitionCount(), now - scannedNanos.get())) {
                 scannedNanos.set(now);
                 onEachLed(scan);
             }
         });
+    }
+
+    /** A node that refuses records must give up its leadership at once, also at rest. */
+    private void checkSpace() {
+        space.check();
+        if (space.refusal().isPresent()) {
+            groups.signals().unsettled();
+        }
     }
 
     private static void each(Stream<? extends RaftReplica> replicas, Consumer<ReplicaMaintenance> task) {

@@ -134,7 +134,7 @@ public final class RaftBackend implements Backend {
                 replicas,
                 node,
                 peers,
-                threads.dedicated(),
+                threads,
                 ports.clock(),
                 ports.producerState(),
                 options.tuning().silenceMax());
@@ -391,6 +391,11 @@ public final class RaftBackend implements Backend {
                 .collect(Collectors.toMap(
                         DataGroupMember::name,
                         group -> open(() -> group.client().command(DataGroup.toBytes(nothing), timeout))));
+    }
+
+    @Override
+    public boolean isAtRest() {
+        return groups.signals().isAtRest();
     }
 
     @Override

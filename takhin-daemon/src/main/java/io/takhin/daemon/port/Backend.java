@@ -29,6 +29,14 @@ public interface Backend extends RecordBatches, Partitions, Metadata, AutoClosea
     }
 
     /**
+     * Whether the cluster has had no change and no problem for some time. {@link #onCluster} reports the end of that.
+     * Does not block.
+     */
+    default boolean isAtRest() {
+        return true;
+    }
+
+    /**
      * Commits and applies an entry that changes nothing in each data group that this node leads. Returns the outcomes
      * by the name of the data group; a standalone node has none.
      */

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
@@ -23,6 +24,7 @@ import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.topic.TopicChanges;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DataGroupChoice;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicDistribution;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -48,8 +51,13 @@ public final class MemberTasks implements TopicChanges.Placement {
         /** Runs a task after each change of the metadata, of this node's leadership or of a member's status. */
         void onChange(String what, Runnable task);
 
-        /** Runs a task at an interval. */
-        void every(Duration interval, String what, Runnable task);
+        /** Runs a task at an interval, and at a longer one while the cluster is at rest. */
+        void every(Duration interval, Duration intervalAtRest, String what, Runnable task);
+
+        /** Runs a task at an interval, and seldom while the cluster is at rest, when it should have nothing to do. */
+        default void every(Duration interval, String what, Runnable task) {
+            every(interval, Duration.ofSeconds(10), what, task);
+        }
     }
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
@@ -76,6 +84,9 @@ public final class MemberTasks implements TopicChanges.Placement {
     private final AddressUpdater addresses;
     private final RemovalDetector removal;
     private final ClusterFormatter formatter;
+
+    /** What each member last reported. */
+    private final Map<Integer, NodeStatus.Roles> knownRoles = new ConcurrentHashMap<>();
 
     /** As of the last poll: determining it reads from the disk, and peers' requests must not wait for that. */
     private volatile NodeCondition condition = NodeCondition.STARTING;
@@ -185,8 +196,8 @@ public final class MemberTasks implements TopicChanges.Placement {
             votes.drive();
         });
         schedule.onChange("move data groups", mover::run);
-        schedule.every(Duration.ofMillis(500), "poll members", this::pollMembers);
-        schedule.every(Duration.ofMillis(500), "look for lost Raft entries", lostEntries::run);
+        schedule.every(Duration.ofMillis(500), Duration.ofSeconds(1), "poll members", this::pollMembers);
+        schedule.every(Duration.ofMillis(500), Duration.ofSeconds(1), "look for lost Raft entries", lostEntries::run);
         schedule.every(Duration.ofSeconds(5), "format the cluster", formatter::formatAgain);
         // These decide by how long nodes have been up or away, and by sizes.
         schedule.every(Duration.ofMillis(250), "balance leaders", balancer::balance);
@@ -212,11 +223,31 @@ public final class MemberTasks implements TopicChanges.Placement {
         conditionNanos = time.nanoTime();
         condition = now;
         monitor.followersAnswered(lag.led());
-        registry.statusReceived(status());
+        var status = status();
+        registry.statusReceived(status);
         registry.updateMembers(own::configuration, monitor.statuses());
+        if (!isSettled(status)) {
+            groups.signals().unsettled();
+        }
         monitor.query();
         // A member that stops replying causes no event, so each poll counts as one.
-        groups.signals().clusterChanged();
+        groups.signals().clusterPolled();
+    }
+
+    private boolean isSettled(NodeStatus status) {
+        var control = groups.image().control();
+        return status.isSettled()
+                && monitor.allAnswer()
+                && control.change() == null
+                && !control.placement().isSplitting()
+                && groups.all().allMatch(group -> group.leader().isPresent())
+                && groups.data().stream().allMatch(group -> group.machine().isDurable() && isInPlace(group, control));
+    }
+
+    private static boolean isInPlace(DataGroupMember group, ClusterControl control) {
+        return control.placed(group.number()).stream()
+                .allMatch(placement ->
+                        placement.nodes().equals(group.configuration().nodes()));
     }
 
     /** Sets the source of the placements that this node has carried out. */
@@ -243,7 +274,12 @@ public final class MemberTasks implements TopicChanges.Placement {
         registry.statusReceived(member);
         locations.reports().statusReceived(member);
         removal.check(member);
-        groups.signals().clusterChanged();
+        var roles = member.roles();
+        if (!roles.equals(knownRoles.put(member.nodeId(), roles)) || !member.isSettled()) {
+            groups.signals().clusterChanged();
+        } else if (!groups.signals().isAtRest()) {
+            groups.signals().clusterPolled();
+        }
     }
 
     /** The status that this node reports to the other members. */

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.daemon.port.Subscription;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,11 +18,15 @@ import java.util.function.Supplier;
 /** Listeners for changes that this node learns of. Thread-safe. */
 public final class Signals {
 
+    /** Longer than the time for which a node must have been reachable before it gets replicas or leadership. */
+    public static final Duration REST_AFTER = Duration.ofSeconds(20);
+
     private final ConcurrentMap<PartitionId, Set<Listener>> listeners = new ConcurrentHashMap<>();
     private final List<Consumer<PartitionId>> leadership = new CopyOnWriteArrayList<>();
     private final List<Runnable> cluster = new CopyOnWriteArrayList<>();
 
     private final NodeTime time;
+    private volatile long unsettledNanos;
 
     /** Signals whose waits use the system's clock. */
     public Signals() {
@@ -31,6 +36,7 @@ public final class Signals {
     /** Signals whose waits use this clock. */
     public Signals(NodeTime time) {
         this.time = time;
+        this.unsettledNanos = time.nanoTime();
     }
 
     /** A registration; registering the same runnable twice gives two. */
@@ -89,7 +95,26 @@ public final class Signals {
 
     /** To be called after one of them may have changed. Calls the listeners. */
     public void clusterChanged() {
+        unsettled();
+        clusterPolled();
+    }
+
+    /** Calls the same listeners after a poll that has shown no more than progress, such as new commit indexes. */
+    public void clusterPolled() {
         cluster.forEach(Runnable::run);
+    }
+
+    /** To be called again and again while something in the cluster is wrong or in progress. */
+    public void unsettled() {
+        unsettledNanos = time.nanoTime();
+    }
+
+    /**
+     * Whether the cluster has neither changed nor been unsettled for {@link #REST_AFTER}, so that background tasks have
+     * nothing to react to. Records may be written and read meanwhile.
+     */
+    public boolean isAtRest() {
+        return time.nanoTime() - unsettledNanos >= REST_AFTER.toNanos();
     }
 
     /** Calls the listeners of some partitions, on this thread. */

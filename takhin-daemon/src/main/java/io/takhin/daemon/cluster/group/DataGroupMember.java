@@ -6,6 +6,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
+import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Proposer;
 import io.takhin.daemon.core.Outcome;
@@ -27,7 +28,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.IntPredicate;
 
 /** A data group on this node; appends to its partitions are submitted here. Thread-safe. */
@@ -48,7 +48,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             RaftGroupReplica<DataGroup> replica,
             RaftNode node,
             Peers peers,
-            ThreadFactory proposers,
+            NodeThreads threads,
             Clock clock,
             Signals signals,
             Replicas replicas,
@@ -62,7 +62,14 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         this.replaced = replaced;
         this.lease = lease;
         this.proposer = new Proposer(
-                name(), this::submit, this::submitInParts, this::takesOver, clock, time()::nanoTime, proposers);
+                name(),
+                this::submit,
+                this::submitInParts,
+                this::takesOver,
+                threads::isSaturated,
+                clock,
+                time()::nanoTime,
+                threads.dedicated());
 
         this.leaderWait = new LeaderWait(nodeId(), () -> leadership().leader(), time());
     }
@@ -199,7 +206,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         });
     }
 
-    /** Fails requests that no majority has answered in time; to be called about once a second. */
+    /** Fails requests that no majority has answered in time; to be called every few seconds. */
     public void failExpired() {
         maintenance().failExpired();
         uploads().expire();

@@ -31,7 +31,7 @@ public final class MetadataLease {
         return duration;
     }
 
-    /** Renews the lease in the background; to be called about once a second. */
+    /** Renews the lease in the background; to be called every second or two. */
     public void renew() {
         if (isNeeded()) {
             var _ = metadata.client().barrier(duration.dividedBy(3));

@@ -5,6 +5,7 @@ import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
+import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.placement.Voters;
@@ -28,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -58,7 +58,7 @@ public final class RaftGroups {
             RaftGroupReplicas replicas,
             RaftNode node,
             Peers peers,
-            ThreadFactory proposers,
+            NodeThreads threads,
             Clock clock,
             StateLimit producerState,
             Duration silenceMax) {
@@ -76,7 +76,7 @@ public final class RaftGroups {
                 replica,
                 node,
                 peers,
-                proposers,
+                threads,
                 clock,
                 replicas.signals(),
                 replicas.replicas(),
@@ -265,7 +265,7 @@ public final class RaftGroups {
         }
     }
 
-    /** Fails requests that no majority has answered in time; to be called about once a second. */
+    /** Fails requests that no majority has answered in time; to be called every few seconds. */
     public void failExpired() {
         metadata.maintenance().failExpired();
         data.values().forEach(DataGroupMember::failExpired);

@@ -25,6 +25,9 @@ public final class MemberMonitor {
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
     private static final Duration RETURN_TIMEOUT = Duration.ofMillis(250);
 
+    /** A request that is younger may just be in flight. */
+    private static final Duration PROMPT = Duration.ofMillis(400);
+
     private final RaftReplica group;
     private final Peers peers;
     private final long aliveNanos;
@@ -199,6 +202,14 @@ public final class MemberMonitor {
     public boolean alive(int nodeId) {
         return isThisNode(nodeId)
                 || (hasAnswered(nodeId) && silentMs(nodeId) < aliveNanos / 1_000_000 && !isPortClosed(nodeId));
+    }
+
+    /** Whether all members are reachable, and no voter has left a request for its status unanswered. */
+    public boolean allAnswer() {
+        long now = time.nanoTime();
+        return group.members().stream()
+                .map(RaftMember::id)
+                .allMatch(id -> alive(id) && now - unanswered.getOrDefault(id, now) < PROMPT.toNanos());
     }
 
     /** Whether a voter replies to its Raft leaders, but has not answered requests for its status for a while. */

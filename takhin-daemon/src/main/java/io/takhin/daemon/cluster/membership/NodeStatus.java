@@ -8,6 +8,7 @@ import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
 import io.takhin.raft.LogPosition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -117,6 +118,34 @@ public record NodeStatus(
         public static final Levels OWN = new Levels(FeatureLevel.OLDEST, FeatureLevel.NEWEST);
     }
 
+    /**
+     * What a node does in the cluster, which unlike its progress changes seldom.
+     *
+     * @param start the id of its process
+     * @param placed see {@link NodeStatus#placed}
+     * @param terms the term of each Raft group that it leads, by name
+     */
+    public record Roles(
+            String start,
+            Configuration configuration,
+            @Nullable Map<String, Long> placed,
+            Map<String, Long> terms) {}
+
+    /** The roles of the node. */
+    public Roles roles() {
+        var terms = new HashMap<String, Long>();
+        led.forEach(group -> terms.put(group.group(), group.term()));
+        return new Roles(start, configuration, placed, terms);
+    }
+
+    /** Whether it has no problem, and the Raft groups that it leads neither change members nor wait for one. */
+    public boolean isSettled() {
+        return condition.equals(NodeCondition.GOOD)
+                && leaderless == null
+                && offline == null
+                && led.stream().allMatch(Led::isSettled);
+    }
+
     /** The node as a reachable voter, without its Raft address. */
     ClusterView.Node node() {
         return new ClusterView.Node(
@@ -215,6 +244,10 @@ public record NodeStatus(
         public Led {
             followers = List.copyOf(followers);
         }
+
+        private boolean isSettled() {
+            return configuration != null && followers.stream().allMatch(follower -> follower.keepsUp(lastIndex));
+        }
     }
 
     /**
@@ -223,5 +256,16 @@ public record NodeStatus(
      * @param matchIndex the last entry that its log has in common with the leader's
      * @param silentMs time since its last reply to the leader, in ms
      */
-    public record Follower(int nodeId, long matchIndex, long silentMs) {}
+    public record Follower(int nodeId, long matchIndex, long silentMs) {
+
+        /** More than are in flight under load. */
+        private static final long LAG_MAX = 16;
+
+        /** Two heartbeat intervals. */
+        private static final long SILENT_MS_MAX = 600;
+
+        private boolean keepsUp(long lastIndex) {
+            return matchIndex >= 0 && lastIndex - matchIndex <= LAG_MAX && silentMs <= SILENT_MS_MAX;
+        }
+    }
 }

@@ -19,7 +19,8 @@ record ThreadPools(
         ThreadPoolExecutor work,
         ThreadPoolExecutor copies,
         ThreadPoolExecutor reads,
-        ThreadPoolExecutor tailReads)
+        ThreadPoolExecutor tailReads,
+        CpuSaturation cpu)
         implements NodeThreads {
 
     private static final int READS_MAX = 4096;
@@ -33,12 +34,14 @@ record ThreadPools(
                 1,
                 Thread.ofPlatform().daemon().name("takhin-raft-timer-" + nodeId).factory());
         timer.setRemoveOnCancelPolicy(true);
+        var work = pool("takhin-raft-work-" + nodeId + "-", WORK_THREADS, 1024);
         return new ThreadPools(
                 timer,
-                pool("takhin-raft-work-" + nodeId + "-", WORK_THREADS, 1024),
+                work,
                 pool("takhin-raft-copy-" + nodeId + "-", COPY_THREADS, COPY_THREADS),
                 pool("takhin-raft-read-" + nodeId + "-", 2 * CORES, READS_MAX),
-                pool("takhin-raft-tail-" + nodeId + "-", CORES, READS_MAX));
+                pool("takhin-raft-tail-" + nodeId + "-", CORES, READS_MAX),
+                CpuSaturation.ofSystem(work));
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, int queued) {
@@ -56,6 +59,11 @@ record ThreadPools(
     @Override
     public ThreadFactory dedicated() {
         return Thread.ofPlatform().daemon().factory();
+    }
+
+    @Override
+    public boolean isSaturated() {
+        return cpu.isSaturated();
     }
 
     @Override

@@ -45,16 +45,6 @@ public final class Proposer implements AutoCloseable {
      */
     private static final int NEXT_ENTRY_BYTES = 512 << 10;
 
-    /**
-     * After an entry of this size, the next one waits until its producers have sent as much again. They have a fixed
-     * number of requests in flight, which would otherwise stay divided among two entries, and most of the cost is per
-     * entry.
-     */
-    private static final int GATHER_AFTER_BYTES = 32 << 10;
-
-    /** The longest time of that wait. It is also no longer than the last entry took. */
-    private static final long GATHER_NANOS_MAX = 10_000_000;
-
     /** Maximum number of entries in flight. */
     private static final int IN_FLIGHT_MAX = 4;
 
@@ -72,6 +62,7 @@ public final class Proposer implements AutoCloseable {
     private final Submitter submitter;
     private final Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts;
     private final BooleanSupplier takingOver;
+    private final Gathering gathering;
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final Thread thread;
@@ -83,13 +74,6 @@ public final class Proposer implements AutoCloseable {
     private final Map<PartitionId, List<Pending>> held = new HashMap<>();
 
     private int queuedBytes;
-
-    /**
-     * The next entry is due once this many bytes are queued, or at {@link #gatherUntilNanos}; 0 if it does not wait.
-     */
-    private int gatherBytes;
-
-    private long gatherUntilNanos;
 
     /** Whether the thread waits with a timeout, and so needs no signal when an entry begins to gather. */
     private boolean timed;
@@ -116,19 +100,21 @@ public final class Proposer implements AutoCloseable {
      * Starts the thread of a group. {@code inParts} submits an entry that is too large for the log; only later appends
      * to the same partition wait for that. While {@code takingOver} returns true, this node is about to lead or is
      * still applying entries of earlier leaders, and nothing is proposed; {@link #leaderChanged} signals that this may
-     * have ended.
+     * have ended. {@code saturated} returns whether the node's cores are, see {@link Gathering}.
      */
     public Proposer(
             String group,
             Submitter submitter,
             Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts,
             BooleanSupplier takingOver,
+            BooleanSupplier saturated,
             Clock clock,
             LongSupplier nanoTime,
             ThreadFactory threads) {
         this.submitter = submitter;
         this.inParts = inParts;
         this.takingOver = takingOver;
+        this.gathering = new Gathering(saturated);
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.thread = threads.newThread(this::run);
@@ -183,17 +169,21 @@ public final class Proposer implements AutoCloseable {
     private List<Pending> next() {
         lock.lock();
         try {
-            while (!closed && !due()) {
+            while (!closed) {
+                // Read first, so that a wait that ends in between counts as due.
+                long waitNanos = gatheringNanos();
+                if (due()) {
+                    break;
+                }
+                timed = waitNanos > 0;
                 try {
-                    timed = isGathering();
                     if (timed) {
-                        var _ = changed.awaitNanos(gatherUntilNanos - nanoTime.getAsLong());
+                        var _ = changed.awaitNanos(waitNanos);
                     } else {
                         changed.awaitUninterruptibly();
                     }
                 } catch (InterruptedException e) {
                     // Only close ends this thread.
-                    gatherBytes = 0;
                 }
             }
             return closed ? List.of() : take();
@@ -203,10 +193,9 @@ public final class Proposer implements AutoCloseable {
     }
 
     private boolean due() {
-        expireGathering();
         return !proposing
                 && (inFlight == 0
-                        ? !queue.isEmpty() && !isGathering()
+                        ? !queue.isEmpty() && gatheringNanos() == 0
                         : queuedBytes >= NEXT_ENTRY_BYTES && inFlight < IN_FLIGHT_MAX)
                 && !takingOver.getAsBoolean();
     }
@@ -221,19 +210,13 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    private boolean isGathering() {
-        return queuedBytes > 0 && queuedBytes < gatherBytes;
-    }
-
-    /** Ends the wait for more appends if its time is over. */
-    private void expireGathering() {
-        if (gatherBytes > 0 && nanoTime.getAsLong() - gatherUntilNanos >= 0) {
-            gatherBytes = 0;
-        }
+    private long gatheringNanos() {
+        return gathering.remainingNanos(queuedBytes, nanoTime.getAsLong());
     }
 
     private void signalDue() {
-        if (due() || (isGathering() && !timed)) {
+        // In this order, so that a wait that ends in between is not missed.
+        if ((gatheringNanos() > 0 && !timed) || due()) {
             changed.signal();
         }
     }
@@ -248,7 +231,7 @@ public final class Proposer implements AutoCloseable {
             bytes += head.bytes();
         }
         queuedBytes -= bytes;
-        gatherBytes = 0;
+        gathering.proposed(nanoTime.getAsLong());
         if (taken.getFirst().isLarge()) {
             hold(taken.getFirst().partition);
         } else {
@@ -319,10 +302,8 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             inFlight--;
-            if (inFlight == 0 && bytes >= GATHER_AFTER_BYTES) {
-                // A little less than was answered, because the sizes of batches vary.
-                gatherBytes = Math.min(ENTRY_BYTES * 3 / 4, queuedBytes + bytes - bytes / 8);
-                gatherUntilNanos = nanoTime.getAsLong() + Math.min(tookNanos, GATHER_NANOS_MAX);
+            if (inFlight == 0) {
+                gathering.answered(bytes, tookNanos, queuedBytes, nanoTime.getAsLong());
             }
             signalDue();
         } finally {

@@ -28,6 +28,10 @@ final class Processor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Processor.class);
 
     private static final long POLL_MS = 500;
+
+    /** Without connections nothing can time out. */
+    private static final long UNUSED_POLL_MS = 60_000;
+
     private static final long RETRY_MS = 10;
 
     /** Smaller requests gain from being held back, because several then arrive together. */
@@ -172,7 +176,7 @@ final class Processor implements Runnable {
                 selector.channels().stream().filter(KafkaChannel::ready).forEach(ready -> selector.mute(ready.id()));
             }
             pipeline.retryWaiting();
-            selector.poll(draining || pipeline.isWaiting() || memory.isShort() ? RETRY_MS : POLL_MS);
+            selector.poll(waitMs());
             selector.completedReceives().forEach(frame -> receive((IncomingFrame) frame));
             selector.clearCompletedReceives();
             for (var send : selector.completedSends()) {
@@ -185,6 +189,13 @@ final class Processor implements Runnable {
             // A failure of one connection must not affect the others.
             LOG.atError().addKeyValue("processor", number).setCause(e).log("Unexpected failure in the Kafka listener");
         }
+    }
+
+    private long waitMs() {
+        if (connections.isEmpty() && !draining) {
+            return UNUSED_POLL_MS;
+        }
+        return draining || pipeline.isWaiting() || memory.isShort() ? RETRY_MS : POLL_MS;
     }
 
     private void register() {

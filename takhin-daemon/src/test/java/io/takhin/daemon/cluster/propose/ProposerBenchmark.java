@@ -39,6 +39,7 @@ public class ProposerBenchmark extends PathBenchmark {
                 ProposerBenchmark::applied,
                 new LargeEntries(ProposerBenchmark::applied)::submit,
                 () -> false,
+                () -> false,
                 Clock.systemUTC(),
                 System::nanoTime,
                 Thread.ofPlatform().daemon().factory());

@@ -85,6 +85,7 @@ class ProposerTest {
             submitter,
             new LargeEntries(submitter)::submit,
             elected::get,
+            () -> false,
             Clock.systemUTC(),
             this::nanoTime,
             Thread.ofPlatform().daemon().factory());

@@ -1,0 +1,52 @@
+package io.takhin.daemon.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Starts periodic tasks from one timer, and less often while the cluster is at rest. When it no longer is, each task
+ * that is overdue by its usual interval starts with the next tick. One thread calls {@link #tick}; any may add tasks.
+ */
+final class PacedTasks {
+
+    /** The interval of {@link #tick}, of which all others are multiples. */
+    static final Duration TICK = Duration.ofMillis(250);
+
+    private final BooleanSupplier atRest;
+    private final List<Task> tasks = new CopyOnWriteArrayList<>();
+
+    private static final class Task {
+        private final long ticks;
+        private final long ticksAtRest;
+        private final Runnable start;
+        private long waitedTicks;
+
+        Task(long ticks, long ticksAtRest, Runnable start) {
+            this.ticks = ticks;
+            this.ticksAtRest = ticksAtRest;
+            this.start = start;
+        }
+    }
+
+    PacedTasks(BooleanSupplier atRest) {
+        this.atRest = atRest;
+    }
+
+    /** Adds a task; {@code start} must not block. */
+    void add(Duration interval, Duration intervalAtRest, Runnable start) {
+        tasks.add(new Task(interval.dividedBy(TICK), intervalAtRest.dividedBy(TICK), start));
+    }
+
+    /** Starts the tasks that are due. */
+    void tick() {
+        boolean resting = atRest.getAsBoolean();
+        for (var task : tasks) {
+            if (++task.waitedTicks >= (resting ? task.ticksAtRest : task.ticks)) {
+                task.waitedTicks = 0;
+                task.start.run();
+            }
+        }
+    }
+}
