@@ -40,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Daemons in separate processes, real Kafka clients, and faults at random moments. {@code -Dtakhin.seed} determines the
  * order of the faults, {@code -Dtakhin.faults} their number (by default one of each kind) and {@code -Dtakhin.nodes}
  * the number of nodes. {@code -Dtakhin.kinds} is a list of {@link Faults.Kind}, or {@code all}.
- * {@code -Dtakhin.requestTimeout} is the request.timeout.ms of the last producer. Writes the table for
- * docs/reliability.md to target/faults.md.
+ * {@code -Dtakhin.requestTimeout} is the request.timeout.ms of the last producer. With {@code -Dtakhin.large=true},
+ * records have 20 KiB. Writes the table for docs/reliability.md to target/faults.md.
  */
 @ExtendWith(OneAtATime.class)
 @Tag("long")
@@ -81,9 +81,9 @@ class ClusterFaultsIT {
             try (reader;
                     register) {
                 for (int i = 0; i < PRODUCERS - 1; i++) {
-                    producers.add(new NumberedProducer("p" + i, TOPIC, PARTITIONS, cluster.bootstrap()));
+                    producers.add(producer("p" + i, cluster, 10_000));
                 }
-                var last = new NumberedProducer("last", TOPIC, PARTITIONS, cluster.bootstrap(), REQUEST_TIMEOUT_MS);
+                var last = producer("last", cluster, REQUEST_TIMEOUT_MS);
                 producers.add(last);
                 for (var each : producers) {
                     ServeCluster.await(
@@ -192,6 +192,16 @@ class ClusterFaultsIT {
             System.out.print(stalls.table());
             stalls.write("seed " + SEED, directory, STALLS);
         }
+    }
+
+    private static NumberedProducer producer(String name, ServeCluster cluster, int requestTimeoutMs) {
+        return new NumberedProducer(
+                name,
+                TOPIC,
+                PARTITIONS,
+                cluster.bootstrap(),
+                Map.of("request.timeout.ms", requestTimeoutMs),
+                Boolean.getBoolean("takhin.large") ? NumberedProducer.Load.LARGE : NumberedProducer.Load.DEFAULT);
     }
 
     private static Health health(HttpAdminClient admin) {

@@ -58,10 +58,18 @@ final class NumberedProducer implements AutoCloseable {
      *
      * @param pauseNanos the time between two records
      * @param keys the number of keys, a multiple of the partitions; 0 for records without a key
+     * @param paddingBytes the size of a header that makes each record larger; 0 for none
      * @param waits receives the partition of each acknowledged record and the {@link System#nanoTime} of its send
      */
-    record Load(long pauseNanos, int keys, ObjLongConsumer<String> waits) {
-        private static final Load DEFAULT = new Load(PAUSE_NANOS, 0, (_, _) -> {});
+    record Load(long pauseNanos, int keys, int paddingBytes, ObjLongConsumer<String> waits) {
+        static final Load DEFAULT = new Load(PAUSE_NANOS, 0, (_, _) -> {});
+
+        /** A stream of Raft entries that are large enough to be deferred for one follower. */
+        static final Load LARGE = new Load(15_000_000, 0, 20 << 10, (_, _) -> {});
+
+        Load(long pauseNanos, int keys, ObjLongConsumer<String> waits) {
+            this(pauseNanos, keys, 0, waits);
+        }
     }
 
     /** A producer that waits 10 s for each response. */
@@ -111,6 +119,9 @@ final class NumberedProducer implements AutoCloseable {
                 var value = as + ":" + n;
                 var key = load.keys == 0 ? null : String.valueOf(n % load.keys);
                 var topicRecord = new ProducerRecord<String, String>(topic, (int) (n % partitions), key, value);
+                if (load.paddingBytes > 0) {
+                    topicRecord.headers().add("padding", new byte[load.paddingBytes]);
+                }
                 long sentNanos = System.nanoTime();
                 sent.add(value);
                 var _ = producer.send(topicRecord, (metadata, failure) -> {

@@ -1,12 +1,13 @@
 package io.takhin.daemon.resilience;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
 
 /** The partitions' bytes on the nodes' disks. */
 final class Segments {
@@ -23,30 +24,30 @@ final class Segments {
     }
 
     private static boolean identical(ServeCluster cluster, String topic, int partition) {
-        var ids = cluster.ids().iterator();
-        var first = bytes(cluster.data(ids.next()), topic, partition);
-        while (ids.hasNext()) {
-            if (!Arrays.equals(first, bytes(cluster.data(ids.next()), topic, partition))) {
-                return false;
-            }
-        }
-        return first.length > 0;
+        var all = cluster.ids().stream()
+                .map(id -> content(cluster.data(id), topic, partition))
+                .distinct()
+                .toList();
+        return all.size() == 1 && all.getFirst().bytes > 0;
     }
 
-    private static byte[] bytes(Path node, String topic, int partition) {
+    private record Content(long bytes, long checksum) {}
+
+    private static Content content(Path node, String topic, int partition) {
         try (Stream<Path> found = Files.find(
                 node.resolve("logs"),
                 3,
                 (path, _) -> path.toString().endsWith(".log")
                         && String.valueOf(path.getParent().getFileName()).equals(topic + "-" + partition))) {
-            var all = new ByteArrayOutputStream();
+            var all = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32());
+            long bytes = 0;
             for (var file : found.sorted().toList()) {
-                all.writeBytes(Files.readAllBytes(file));
+                bytes += Files.copy(file, all);
             }
-            return all.toByteArray();
+            return new Content(bytes, all.getChecksum().getValue());
         } catch (IOException | UncheckedIOException e) {
             // A deleted topic's directory has disappeared meanwhile; the next attempt sees the others.
-            return new byte[0];
+            return new Content(0, 0);
         }
     }
 }

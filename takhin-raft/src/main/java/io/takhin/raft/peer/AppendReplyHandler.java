@@ -28,7 +28,7 @@ final class AppendReplyHandler {
      *
      * @param nextIndex the next index after an inconsistency, by the first index that was sent and the one the follower
      *     asks for
-     * @param wake wakes up the appender's thread
+     * @param wake wakes up the appender's thread, unless its next request is deferred
      */
     AppendReplyHandler(
             LogAppender appender,

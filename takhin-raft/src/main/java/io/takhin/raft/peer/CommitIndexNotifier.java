@@ -74,7 +74,8 @@ final class CommitIndexNotifier {
         long now = nanoTime.getAsLong();
         long waitMs = STEADY_MS;
         if (request.getEntriesCount() > 0) {
-            waitMs = waitMs(request.getSerializedSize(), TimeUnit.NANOSECONDS.toMillis(now - entryNanos));
+            long pauseMs = TimeUnit.NANOSECONDS.toMillis(now - entryNanos) / request.getEntriesCount();
+            waitMs = waitMs(request.getSerializedSize(), pauseMs);
             entryNanos = now;
         }
         dueNanos = now + TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -102,7 +103,8 @@ final class CommitIndexNotifier {
 
     private void check() {
         checkScheduled.set(false);
-        if (!appender.isRunning()) {
+        if (!appender.isRunning() || appender.hasAppendEntries()) {
+            // The next entries carry the commit index, and the reply to them triggers another check.
             return;
         }
         if (nanoTime.getAsLong() - dueNanos >= 0

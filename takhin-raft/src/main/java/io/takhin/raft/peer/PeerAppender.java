@@ -1,6 +1,7 @@
 package io.takhin.raft.peer;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * separate connection, and {@link Heartbeats} sends the periodic ones. The appender's thread, which is Ratis's, sends,
  * and alone decides where to continue after a failure; {@link AppendReplyHandler} handles the replies on the
  * connection's thread. A new entry that fits into the socket's buffer is sent by the thread that appended it, since
- * waking another costs as much as sending.
+ * waking another costs as much as sending. A follower that the majority does not need may get large entries later, see
+ * {@link Deferral}.
  *
  * <p>After a failure, requests are sent again from the first that was not answered: a follower accepts entries that it
  * already has.
@@ -62,12 +64,16 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     private final SnapshotNotifier snapshots;
     private final CommitIndexNotifier commits;
     private final AppendReplyHandler replies;
+    private final Deferral deferral = new Deferral(System::nanoTime);
     private final AtomicBoolean signaled = new AtomicBoolean();
 
     /** Held while sending. */
     private final ReentrantLock sending = new ReentrantLock();
 
     private volatile @Nullable Thread thread;
+
+    /** Whether the thread waits for the end of a deferral, and so needs no signal for a deferred entry. */
+    private volatile boolean deferring;
     /**
      * The id of the next request. A linearizable read requests a heartbeat with a higher id to confirm this node's
      * leadership.
@@ -81,7 +87,8 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         this.backoff = new AppendBackoff(division.getRaftServer().getProperties());
         this.snapshots = new SnapshotNotifier(this, rpc);
         this.commits = new CommitIndexNotifier(this, rpc.watch(), System::nanoTime);
-        this.replies = new AppendReplyHandler(this, inFlight, commits, this::getNextIndexForInconsistency, this::wake);
+        this.replies =
+                new AppendReplyHandler(this, inFlight, commits, this::getNextIndexForInconsistency, this::wakeIfDue);
     }
 
     @Override
@@ -105,9 +112,35 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
      */
     @Override
     public void notifyLogAppender() {
-        if (shouldSendAppendEntries() && inFlight.size() < WINDOW && !sendAtOnce()) {
+        if (shouldSendAppendEntries() && inFlight.size() < WINDOW && (deferredNanos() > 0 || !sendAtOnce())) {
+            wakeIfDue();
+        }
+    }
+
+    private void wakeIfDue() {
+        if (!deferring || deferredNanos() == 0) {
             wake();
         }
+    }
+
+    /** The time for which the next request is deferred, in ns. */
+    private long deferredNanos() {
+        var follower = getFollower();
+        if (!deferral.isPossible(getRaftLog().getNextIndex() - 1, follower.getNextIndex() - 1, follower.getMatchIndex())
+                || getHeartbeatWaitTimeMs() <= 0
+                || inFlight.failure().isPresent()) {
+            return 0;
+        }
+        var voters = Commits.otherVoters(this);
+        long committed = getRaftLog().getLastCommittedIndex();
+        var current = new ArrayList<Deferral>(voters.size());
+        for (var voter : voters) {
+            if (voter.getFollower().getMatchIndex() >= committed) {
+                current.add(((PeerAppender) voter).deferral);
+            }
+        }
+        // The voters are these, this follower and the leader. Half of them are a majority with the leader.
+        return deferral.remainingNanos(new Deferral.Others(voters.size() / 2 + 1, current));
     }
 
     /** Sends a single new entry on the caller's thread if that can't block; otherwise returns false. */
@@ -201,12 +234,13 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     }
 
     private long stepAlone() throws IOException {
+        deferring = false;
         handleFailure();
         long backoffNanos = backoff.remainingNanos();
         if (backoffNanos > 0) {
             return backoffNanos;
         }
-        if (shouldSendAppendEntries()) {
+        if (shouldSendAppendEntries() && deferredNanos() == 0) {
             try {
                 var first = shouldNotifyToInstallSnapshot();
                 if (first != null) {
@@ -222,6 +256,11 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
                 failed(e);
                 return backoff.remainingNanos();
             }
+        }
+        long deferredNanos = deferredNanos();
+        if (deferredNanos > 0) {
+            deferring = true;
+            return deferredNanos;
         }
         return hasAppendEntries() && inFlight.size() < WINDOW ? 0 : IDLE_NANOS;
     }
@@ -291,10 +330,13 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         // Opened first, because that may fail: from here on the connection fails the requests that count as sent.
         var connection = count == 0 ? rpc.heartbeatsTo(getFollowerId()).get() : entries.get();
         var sent = track(request);
+        int bytes = request.getSerializedSize();
         var _ = connection
                 .call(PeerFrameType.APPEND, request, AppendEntriesReplyProto.parser())
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
+                        deferral.answered(
+                                count, bytes, sent.time().elapsedTime().toLong(TimeUnit.NANOSECONDS));
                         replies.handle(sent, reply);
                     } else if (count > 0) {
                         inFlight.failed(sent, Optional.empty());
@@ -309,6 +351,7 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         calls.incrementAndGet();
         resetHeartbeatTrigger();
         commits.sending(request);
+        deferral.sending(count, request.getSerializedSize());
         var sent = new InFlightRequests.Sent(
                 request.getServerRequest().getCallId(),
                 count == 0 ? -1 : request.getEntries(0).getIndex(),

@@ -28,6 +28,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             daemon("ClusterFaultsIT#keeps*"),
             simulation("ReplicaSimulationTest#replicasStayEqual*", "seeds=100"),
             daemon("DiskFaultsIT#eachNodeReturns*", "faults=12"),
+            daemon("ClusterFaultsIT#keeps*", "large=true"),
             simulation("StoreSimulationTest#logsEqualTheirModel*", "seeds=10000"),
             run("takhin-raft", "LostEntriesTest#keepsWhat*", "seeds=500"),
             simulation("PlacementSimulationTest#clustersLoseNothing*", "seeds=20"),

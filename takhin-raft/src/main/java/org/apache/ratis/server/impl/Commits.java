@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -59,6 +60,29 @@ public final class Commits {
                 withCommits ? server.getCommitInfos() : List.of(),
                 appender.getCallId(),
                 null);
+    }
+
+    /**
+     * The appenders of the other followers that vote. Empty if this follower has no vote or is catching up, and during
+     * a membership change.
+     */
+    public static List<LogAppender> otherVoters(LogAppender appender) {
+        var members = ((RaftServerImpl) appender.getServer()).getRaftConf();
+        if (members.isTransitional()
+                || !members.containsInConf(appender.getServer().getId())
+                || !members.containsInConf(appender.getFollowerId())
+                || !((FollowerInfoImpl) appender.getFollower()).isCaughtUp()) {
+            return List.of();
+        }
+        var others = new ArrayList<LogAppender>();
+        var all = ((LeaderStateImpl) appender.getLeaderState()).getLogAppenders();
+        for (var each = all.iterator(); each.hasNext(); ) {
+            var other = each.next();
+            if (!other.equals(appender) && members.containsInConf(other.getFollowerId())) {
+                others.add(other);
+            }
+        }
+        return others;
     }
 
     /** Advances the commit index after this node or a follower has synced more entries. */
