@@ -43,8 +43,10 @@ final class KafkaLoad {
             }
         }
         if (words.length > 2) {
-            oneByOne(words[0], words[1], Integer.parseInt(words[2]));
-            sent += Integer.parseInt(words[2]);
+            int records = Integer.parseInt(words[2]);
+            inBulk(words[0], words[1], 2 * records);
+            oneByOne(words[0], words[1], records);
+            sent += 3 * records;
         }
         try (var consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", words[0]), new StringDeserializer(), new StringDeserializer())) {
@@ -56,6 +58,17 @@ final class KafkaLoad {
                     throw new IllegalStateException(got + " of " + sent + " records after " + TIME_MAX);
                 }
                 got += consumer.poll(Duration.ofMillis(200)).count();
+            }
+        }
+    }
+
+    /** Sends a stream of large Raft entries. Code that is compiled without a profile of them is discarded at the first. */
+    private static void inBulk(String bootstrap, String topic, int records) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "acks", "all", "batch.size", 20 << 10);
+        var value = "v".repeat(1 << 10);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < records; i++) {
+                producer.send(new ProducerRecord<>(topic, value));
             }
         }
     }
