@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.group;
 
 import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.kafka.config.ResourceConfigs;
+import io.takhin.daemon.kafka.coordinator.CoordinatorTimer;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.ImageFeed;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
@@ -29,8 +30,6 @@ import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
-import org.apache.kafka.server.util.timer.SystemTimer;
-import org.apache.kafka.server.util.timer.SystemTimerReaper;
 
 /**
  * Kafka's group coordinator on this node. Its state is stored in {@code __consumer_offsets}, and this node has the
@@ -147,7 +146,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
                 .withWriter(logs)
                 .withLoader(loader)
                 .withTime(Time.SYSTEM)
-                .withTimer(new SystemTimerReaper("takhin-group-timer", new SystemTimer("takhin-group-timeouts")))
+                .withTimer(new CoordinatorTimer("takhin-group-"))
                 .withCoordinatorRuntimeMetrics(
                         new CoordinatorRuntimeMetricsImpl(new Metrics(), "group-coordinator-metrics", true))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics())

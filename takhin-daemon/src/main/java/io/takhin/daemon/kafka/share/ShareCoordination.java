@@ -4,6 +4,7 @@ import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.SimpleHandler;
 import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
+import io.takhin.daemon.kafka.coordinator.CoordinatorTimer;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.ImageFeed;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
@@ -49,8 +50,6 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.share.ShareCoordinatorService;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorRuntimeMetrics;
-import org.apache.kafka.server.util.timer.SystemTimer;
-import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,7 +248,7 @@ public final class ShareCoordination implements AutoCloseable {
                     .withLoader(new StateLoader<>(
                             backend, records, logs, loads, new ShareCoordinatorRecordSerde(), "takhin-share-load-", 2))
                     .withTime(Time.SYSTEM)
-                    .withTimer(new SystemTimerReaper("takhin-share-timer", new SystemTimer("takhin-share-timeouts")))
+                    .withTimer(new CoordinatorTimer("takhin-share-"))
                     .withCoordinatorRuntimeMetrics(new ShareCoordinatorRuntimeMetrics(new Metrics()))
                     .withCoordinatorMetrics(new ShareCoordinatorMetrics())
                     .build();

@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.share;
 
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.Reply;
+import io.takhin.daemon.kafka.coordinator.CoordinatorTimer;
 import io.takhin.daemon.kafka.group.EffectiveConfigs;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.MemoryShare;
@@ -30,8 +31,6 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider;
 import org.apache.kafka.server.share.persister.Persister;
 import org.apache.kafka.server.util.FutureUtils;
-import org.apache.kafka.server.util.timer.SystemTimer;
-import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +82,7 @@ public final class ShareFetching implements AutoCloseable {
         return new RecordLocks.Environment(
                 settings.share(),
                 new ShareGroupConfigProvider(settings),
-                new SystemTimerReaper("takhin-share-lock-timer", new SystemTimer("takhin-share-locks")),
+                new CoordinatorTimer("takhin-share-lock-"),
                 new LockMetrics(counts));
     }
 

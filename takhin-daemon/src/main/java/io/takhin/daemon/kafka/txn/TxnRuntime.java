@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.txn;
 
 import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
+import io.takhin.daemon.kafka.coordinator.CoordinatorTimer;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
 import io.takhin.daemon.kafka.coordinator.PartitionLoads;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
@@ -24,13 +26,14 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetricsImpl;
+import org.apache.kafka.coordinator.common.runtime.EventAccumulator;
 import org.apache.kafka.coordinator.common.runtime.MultiThreadedEventProcessor;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
-import org.apache.kafka.server.util.timer.SystemTimer;
-import org.apache.kafka.server.util.timer.SystemTimerReaper;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and connects the parts of a transaction coordinator: Kafka's runtime, the shards, and the component that loads
@@ -109,10 +112,10 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
         var metrics = new CoordinatorRuntimeMetricsImpl(new Metrics(), "transaction-coordinator-metrics", false);
         return new CoordinatorRuntime.Builder<TxnShard, CoordinatorRecord>()
                 .withTime(Time.SYSTEM)
-                .withTimer(new SystemTimerReaper(THREADS + "timer", new SystemTimer(THREADS + "timeouts")))
+                .withTimer(new CoordinatorTimer(THREADS))
                 .withLogContext(log)
                 .withEventProcessor(new MultiThreadedEventProcessor(
-                        log, THREADS + "worker-", settings.threads(), Time.SYSTEM, metrics))
+                        log, THREADS + "worker-", settings.threads(), Time.SYSTEM, metrics, new Events()))
                 .withPartitionWriter(logs)
                 .withLoader(new StateLoader<>(backend, records, logs, loads, serde, THREADS + "load-", 2))
                 .withCoordinatorShardBuilderSupplier(() ->
@@ -131,5 +134,13 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
                         .factory()))
                 .withCachedBufferMaxBytesSupplier(BatchBufferSize::keptMax)
                 .build();
+    }
+
+    /** Lets idle workers sleep. Kafka's wake up every 300 ms for a metric; events and a shutdown signal them anyway. */
+    private static final class Events extends EventAccumulator<TopicPartition, CoordinatorEvent> {
+        @Override
+        public @Nullable CoordinatorEvent poll(long timeout, TimeUnit unit) {
+            return super.poll(timeout == 0 ? 0 : 1, TimeUnit.MINUTES);
+        }
     }
 }
