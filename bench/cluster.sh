@@ -103,6 +103,12 @@ cpu_of() {
   for pid in "$@"; do sum=$((sum + $(cpu_ms "$pid"))); done
   echo "$sum"
 }
+# compilation_of PID...: the CPU time of the JIT compilers in ms.
+compilation_of() {
+  local pid
+  for pid in "$@"; do cat "/proc/$pid"/task/*/stat 2>/dev/null || true; done |
+    awk '/\(C[12] Compiler/ { sub(/.*\) /, ""); ms += ($12 + $13) * 10 } END { print ms + 0 }'
+}
 # Bytes written by all processes to the disk with the data, after a sync. /proc only counts whole pages per process.
 written() {
   local device

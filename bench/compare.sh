@@ -20,6 +20,7 @@
 #        limits                  what no broker could exceed here: kcat against a sink that only acknowledges, and synced writes alone
 #        spread clients tls      the scripts of these names
 # In each case both sides are warmed until three rounds in a row have lowered the cost of neither by more than 5 %: the CPU time per MB, or the median latency.
+# In the last two rounds, the JIT compilers must also have used less than 10 % of each side's CPU time, unless there were 30 rounds.
 # The load comes from kcat, which needs no warm-up. The page cache is filled first, as on a machine that has been running for a day.
 # takhin syncs to disk before it acknowledges, Kafka only in the cases noted above. Prints each side's first round, every warm round, and the median
 # and the range of the ratios takhin / Kafka, and how much CPU time the host withheld meanwhile: above a few per cent, latencies mean little.
@@ -193,13 +194,21 @@ measure() {
 
 row() { printf '%-14s %-7s %s\n' "$1" "${2/kafka/$other}" "$3"; }
 
+# usage SIDE: the nodes' CPU time so far, and that of their compilers. compiling SIDE USAGE...: the compilers' share since then, in %.
+usage() {
+  local -n pids=$1_pids
+  echo "$(cpu_of "${pids[@]}") $(compilation_of "${pids[@]}")"
+}
+compiling() { usage "$1" | awk -v cpu="$2" -v compilers="$3" '{ printf "%d", ($2 - compilers) * 100 / ($1 - cpu + 1) }'; }
+
 # warm_up CASE: both sides get the same number of rounds, because a cost can stay level for some rounds and then fall again.
 warm_up() {
-  local side figures cost round
-  local -A lowest=() flat=([kafka]=0 [takhin]=0) costs=()
-  for ((round = 1; flat[kafka] < 3 || flat[takhin] < 3; round++)); do
+  local side figures cost round used
+  local -A lowest=() flat=([kafka]=0 [takhin]=0) quiet=([kafka]=0 [takhin]=0) costs=()
+  for ((round = 1; flat[kafka] < 3 || flat[takhin] < 3 || quiet[kafka] < 2 || quiet[takhin] < 2; round++)); do
     ((round <= 40)) || die "a cost is still falling after 40 rounds: ${costs[*]}"
     for side in kafka takhin; do
+      read -ra used < <(usage $side)
       figures=$(measure $side "$1")
       cost=${figures%% *} costs[$side]+=" ${figures%% *}"
       ((round > 1)) || row '  first' $side "$figures"
@@ -207,6 +216,12 @@ warm_up() {
         lowest[$side]=$cost flat[$side]=0
       else
         flat[$side]=$((flat[$side] + 1))
+      fi
+      # Idle nodes run their code too seldom to finish compiling it.
+      if [[ $1 == idle ]] || ((round > 30 || $(compiling $side "${used[@]}") < 10)); then
+        quiet[$side]=$((quiet[$side] + 1))
+      else
+        quiet[$side]=0
       fi
     done
   done
@@ -226,7 +241,7 @@ summarise() {
 stolen_ms() { awk '/^cpu / { ticks = $9 } /^cpu[0-9]/ { processors++ } END { printf "%.0f", ticks * 10 / processors }' /proc/stat; }
 
 compare() {
-  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB switches/MB' side flush round half_rate start stolen
+  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB switches/MB' side flush round half_rate start stolen used
   [[ $case != ack* && $case != rate* ]] || partitions=1 heads='p50_us p99_us'
   [[ $case != consume-one ]] || partitions=1
   [[ $case != end-to-end ]] || heads='p50_us p99_us'
@@ -249,8 +264,9 @@ compare() {
   start=$(now_ms) stolen=$(stolen_ms)
   for ((round = 1; round <= rounds; round++)); do
     for side in kafka takhin; do
+      read -ra used < <(usage $side)
       measure $side "$case" >"$bench_dir/$side"
-      row '' $side "$(<"$bench_dir/$side")"
+      row '' $side "$(<"$bench_dir/$side")  (compilers $(compiling $side "${used[@]}") %)"
     done
     paste -d ' ' "$bench_dir/takhin" "$bench_dir/kafka" |
       awk '{for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / $(i + NF / 2), i < NF / 2 ? " " : "\n"}' >>"$bench_dir/ratios"

@@ -12,7 +12,7 @@ fi
 results=$(mktemp -d)
 trap 'rm -rf "$results"' EXIT
 
-for groups in 1 3; do
+for groups in 3 1; do
   "$bench/compare.sh" "$@" -g $groups large-1k java consume rate idle | tee "$results/$groups-3" >&2
   "$bench/compare.sh" "$@" -g $groups -n 5 idle | tee "$results/$groups-5" >&2
 done
