@@ -5,7 +5,6 @@ import io.takhin.common.net.HandshakeLimit;
 import io.takhin.common.net.NodeTls;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RatisForms;
-import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +55,6 @@ final class PeerChannel implements AutoCloseable {
 
     private static final int TLS_MS = 5_000;
     private static final int BUFFER_BYTES = 64 << 10;
-    private static final int READ_BYTES = 16 << 10;
     private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int ROOM_BYTES = 1024;
 
@@ -82,7 +80,7 @@ final class PeerChannel implements AutoCloseable {
         this.channel = channel;
         this.socket = socket;
         this.watch = watch;
-        this.in = new BufferedInputStream(socket.in(), READ_BYTES);
+        this.in = socket.in();
         this.frames = new FrameReader(in, watch.memory().connection());
         this.out = socket.out();
     }

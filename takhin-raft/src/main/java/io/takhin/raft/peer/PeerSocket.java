@@ -2,11 +2,11 @@ package io.takhin.raft.peer;
 
 import io.takhin.common.net.HandshakeLimit;
 import io.takhin.common.net.NodeTls;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.net.Socket;
 import java.util.OptionalInt;
 import javax.net.ssl.SSLContext;
@@ -16,15 +16,16 @@ import javax.net.ssl.SSLSocket;
 
 /**
  * The streams of a connection between nodes, with TLS if the cluster uses it. The first byte distinguishes them: a TLS
- * handshake starts with 22.
+ * handshake starts with 22. Sockets must be those of blocking channels.
  *
- * @param in data from the peer
+ * @param in data from the peer, buffered
  * @param out data to the peer
  * @param node the node named in the peer's certificate; empty without TLS
  */
 public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
 
     private static final int HANDSHAKE = 22;
+    private static final int TLS_RECORD_BYTES = 16 << 10;
 
     /** All releases support it, and it reveals less than TLS 1.2. */
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -37,7 +38,7 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
     /** Starts TLS on an outgoing connection, if required. */
     public static PeerSocket connected(Socket socket, NodeTls tls, int timeoutMs) throws IOException {
         if (!tls.required()) {
-            return new PeerSocket(socket.getInputStream(), socket.getOutputStream(), OptionalInt.empty());
+            return plain(socket);
         }
         var address = socket.getInetAddress().getHostAddress();
         var secured = (SSLSocket) context(tls).getSocketFactory().createSocket(socket, address, socket.getPort(), true);
@@ -51,17 +52,17 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
      * @throws NewcomerException if the client has no certificate; the connection stays open
      */
     public static PeerSocket accepted(Socket socket, NodeTls tls, int timeoutMs) throws IOException {
-        var in = socket.getInputStream();
         if (tls.context().isEmpty() && !tls.required()) {
-            return new PeerSocket(in, socket.getOutputStream(), OptionalInt.empty());
+            return plain(socket);
         }
         int first;
         try (var _ = new HandshakeLimit(socket, timeoutMs)) {
-            first = in.read();
+            first = socket.getInputStream().read();
         }
-        var consumed = new ByteArrayInputStream(first < 0 ? new byte[0] : new byte[] {(byte) first});
+        var consumed = first < 0 ? new byte[0] : new byte[] {(byte) first};
         if (first == HANDSHAKE) {
-            var secured = (SSLSocket) context(tls).getSocketFactory().createSocket(socket, consumed, true);
+            var secured = (SSLSocket)
+                    context(tls).getSocketFactory().createSocket(socket, new ByteArrayInputStream(consumed), true);
             secured.setWantClientAuth(true);
             secured.setEnabledProtocols(PROTOCOLS);
             try (var _ = new HandshakeLimit(secured, timeoutMs)) {
@@ -75,7 +76,12 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
         if (tls.required()) {
             throw new PeerProtocolException("a plain connection, but this cluster requires TLS between nodes");
         }
-        return new PeerSocket(new SequenceInputStream(consumed, in), socket.getOutputStream(), OptionalInt.empty());
+        return plain(socket, consumed);
+    }
+
+    private static PeerSocket plain(Socket socket, byte... consumed) throws IOException {
+        return new PeerSocket(
+                new ChannelInput(socket.getChannel(), consumed), socket.getOutputStream(), OptionalInt.empty());
     }
 
     private static SSLContext context(NodeTls tls) throws IOException {
@@ -92,7 +98,10 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
 
     private static PeerSocket named(SSLSocket secured, NodeTls tls) throws IOException {
         int node = tls.node(secured.getSession());
-        return new PeerSocket(secured.getInputStream(), secured.getOutputStream(), OptionalInt.of(node));
+        return new PeerSocket(
+                new BufferedInputStream(secured.getInputStream(), TLS_RECORD_BYTES),
+                secured.getOutputStream(),
+                OptionalInt.of(node));
     }
 
     private static boolean hasCertificate(SSLSession session) {

@@ -13,6 +13,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkSend;
 import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,6 +210,9 @@ final class RequestPipeline {
                 var send = new ResponseSend(exchange.context.buildResponseSend(admitted.get()));
                 connection.sending(exchange, send);
                 selector.send(new NetworkSend(connection.id, send));
+                if (exchange.request.apiKey() == ApiKeys.PRODUCE) {
+                    writeNow(connection);
+                }
             } else {
                 exchange.release();
             }
@@ -222,6 +226,25 @@ final class RequestPipeline {
             closer.accept(connection);
         }
         return true;
+    }
+
+    /**
+     * Writes a response without asking the selector whether that is possible, which takes three more system calls. The
+     * selector writes what is left, and handles failures.
+     */
+    private void writeNow(Connection connection) {
+        var channel = selector.channel(connection.id);
+        if (channel == null || !channel.ready() || !channel.hasSend()) {
+            return;
+        }
+        try {
+            channel.write();
+            if (channel.maybeCompleteSend() != null) {
+                connection.sent();
+            }
+        } catch (IOException e) {
+            LOG.atDebug().addKeyValue("connection", connection.id).setCause(e).log("Could not write a response");
+        }
     }
 
     Optional<KafkaChannel> channel(String id) {

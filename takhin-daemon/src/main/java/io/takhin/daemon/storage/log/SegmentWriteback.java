@@ -18,7 +18,7 @@ public final class SegmentWriteback {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentWriteback.class);
 
-    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 2 << 20;
 
     /**
      * Minimum size of a write after {@link #SMALL_CHUNK_AFTER_NS}. Partitions that grow slowly at the same rate would

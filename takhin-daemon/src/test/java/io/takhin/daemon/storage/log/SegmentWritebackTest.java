@@ -33,7 +33,7 @@ class SegmentWritebackTest {
         for (var piece : pieces) {
             assertEquals(ends.getOrDefault(piece.file, 0L), piece.from);
             assertEquals(0, piece.bytes % 4096);
-            assertTrue(piece.bytes >= 1 << 20);
+            assertTrue(piece.bytes >= 2 << 20);
             ends.put(piece.file, piece.from + piece.bytes);
         }
         assertEquals(2, ends.size());
