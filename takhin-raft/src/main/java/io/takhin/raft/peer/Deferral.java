@@ -19,13 +19,13 @@ final class Deferral {
     /** The same in round trips of the majority, so that a stall costs a fast cluster little. */
     static final int WAIT_ROUND_TRIPS = 16;
 
-    /** Smaller entries go to all followers at once, so that the fastest ones determine the latency. */
+    /** A stream of smaller entries goes to all followers at once, so that the fastest ones determine the latency. */
     static final int ENTRY_BYTES_MIN = 16 << 10;
 
-    /** Larger requests would gain nothing. */
+    /** Larger requests would gain nothing. Their size is estimated from the last one. */
     static final int REQUEST_BYTES_MAX = 1 << 20;
 
-    /** Below the lag at which a replica is reported as out of sync. */
+    /** Well below the lag from which a follower keeps its cluster from coming to rest. */
     static final int LAG_ENTRIES_MAX = 12;
 
     /**
@@ -49,6 +49,12 @@ final class Deferral {
     private volatile long roundTripNanos;
 
     /**
+     * The last result of {@link #remainingNanos}, until the next request. Keeps two followers from relying on each
+     * other.
+     */
+    private volatile boolean deferred;
+
+    /**
      * The other voters that follow the leader.
      *
      * @param needed how many of them form a majority with the leader
@@ -62,6 +68,7 @@ final class Deferral {
 
     /** Called before a request is sent. A heartbeat ends the deferral, because a read may wait on the follower. */
     void sending(int entries, int bytes) {
+        deferred = false;
         sentNanos = nanoTime.getAsLong();
         entryBytes = entries == 0 ? 0 : bytes / entries;
     }
@@ -74,6 +81,11 @@ final class Deferral {
         }
     }
 
+    /** Whether the last request had large entries, without which the next one is not deferred. */
+    boolean followsLargeEntries() {
+        return entryBytes >= ENTRY_BYTES_MIN;
+    }
+
     /**
      * Whether the follower's entries allow a deferral; cheaper than {@link #remainingNanos}.
      *
@@ -82,9 +94,8 @@ final class Deferral {
      * @param matchIndex the last one that it has confirmed
      */
     boolean isPossible(long lastIndex, long sentIndex, long matchIndex) {
-        long bytes = entryBytes;
-        return bytes >= ENTRY_BYTES_MIN
-                && (lastIndex - sentIndex + 1) * bytes <= REQUEST_BYTES_MAX
+        return followsLargeEntries()
+                && (lastIndex - sentIndex + 1) * entryBytes <= REQUEST_BYTES_MAX
                 && lastIndex - matchIndex < LAG_ENTRIES_MAX
                 && lastIndex % RACE_INTERVAL >= RACE_ENTRIES;
     }
@@ -96,15 +107,14 @@ final class Deferral {
         long majorityNanos = 0;
         for (var other : others.current) {
             long theirs = other.roundTripNanos;
-            if (theirs > 0 && theirs < own) {
+            if (theirs > 0 && theirs < own && !other.deferred) {
                 faster++;
                 majorityNanos = Math.max(majorityNanos, theirs);
             }
         }
-        if (faster < others.needed) {
-            return 0;
-        }
         long waitNanos = Math.min(WAIT_NANOS_MAX, WAIT_ROUND_TRIPS * majorityNanos);
-        return Math.max(0, sentNanos + waitNanos - nanoTime.getAsLong());
+        long remainingNanos = faster < others.needed ? 0 : Math.max(0, sentNanos + waitNanos - nanoTime.getAsLong());
+        deferred = remainingNanos > 0;
+        return remainingNanos;
     }
 }

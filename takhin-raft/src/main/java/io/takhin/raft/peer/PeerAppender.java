@@ -126,8 +126,10 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     /** The time for which the next request is deferred, in ns. */
     private long deferredNanos() {
         var follower = getFollower();
-        if (!deferral.isPossible(getRaftLog().getNextIndex() - 1, follower.getNextIndex() - 1, follower.getMatchIndex())
+        if (!deferral.followsLargeEntries()
                 || getHeartbeatWaitTimeMs() <= 0
+                || !deferral.isPossible(
+                        getRaftLog().getNextIndex() - 1, follower.getNextIndex() - 1, follower.getMatchIndex())
                 || inFlight.failure().isPresent()) {
             return 0;
         }

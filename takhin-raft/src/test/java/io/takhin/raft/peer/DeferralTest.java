@@ -37,6 +37,20 @@ class DeferralTest {
     }
 
     @Test
+    void aFollowerDoesNotRelyOnOneThatIsDeferred() {
+        // Given
+        var first = follower(2);
+        var second = follower(1);
+        assertTrue(first.remainingNanos(new Deferral.Others(1, List.of(second))) > 0);
+
+        // When: the second becomes the slower one
+        second.answered(1, LARGE, 20 * MS);
+
+        // Then
+        assertEquals(0, second.remainingNanos(new Deferral.Others(1, List.of(first))));
+    }
+
+    @Test
     void theWaitIsLimitedOnASlowCluster() {
         // Given
         var slow = follower(500);

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -108,15 +110,36 @@ class DeferredReplicationTest {
     }
 
     @Test
-    void mostLargeEntriesAreCommittedBeforeOneFollowerIsSentThem() throws Exception {
-        int deferred = 0;
-        for (int n = 0; n < 400; n++) {
+    void whenTheFasterFollowerStallsTheDeferredOneCompletesTheMajority() throws Exception {
+        // Given: no heartbeats, each of which would end a deferral
+        var over = new CompletableFuture<Void>();
+        ((PeerServer) leader.getRaftServer().getServerRpc()).watch().after(0, over::join);
+        try {
+            for (int round = 0; round < 20; round++) {
+                var faster = streamUntilOneIsDeferred();
+
+                // When, Then: sooner than an idle appender wakes up
+                synchronized (faster) {
+                    assertTrue(submit(LARGE).get(4, TimeUnit.SECONDS).isSuccess());
+                }
+            }
+        } finally {
+            over.complete(null);
+        }
+    }
+
+    /** Commits entries until one has been sent to only one follower, and returns that follower. */
+    private RaftServer.Division streamUntilOneIsDeferred() throws Exception {
+        while (true) {
             long index = committed(submit(LARGE));
-            if (Arrays.stream(leader.getInfo().getFollowerNextIndices()).anyMatch(next -> next <= index)) {
-                deferred++;
+            // Two entries behind, because the sending of one may just be late.
+            if (Arrays.stream(leader.getInfo().getFollowerNextIndices()).anyMatch(next -> next < index)) {
+                return Collections.max(
+                        followers,
+                        Comparator.comparingLong(
+                                follower -> follower.getRaftLog().getNextIndex()));
             }
         }
-        assertTrue(deferred > 150, deferred + " of 400 were deferred");
     }
 
     /**
@@ -184,9 +207,8 @@ class DeferredReplicationTest {
                         .build());
     }
 
-    /** The timeout is shorter than the time after which an appender wakes up by itself. */
     private static long committed(CompletableFuture<RaftClientReply> submitted) throws Exception {
-        var reply = submitted.get(4, TimeUnit.SECONDS);
+        var reply = submitted.get(30, TimeUnit.SECONDS);
         assertTrue(reply.isSuccess(), reply::toString);
         return reply.getLogIndex();
     }

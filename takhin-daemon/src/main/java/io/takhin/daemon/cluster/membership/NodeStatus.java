@@ -258,8 +258,8 @@ public record NodeStatus(
      */
     public record Follower(int nodeId, long matchIndex, long silentMs) {
 
-        /** More than are in flight under load. */
-        private static final long LAG_MAX = 16;
+        /** More than are deferred and in flight under load. */
+        private static final long LAG_MAX = 32;
 
         /** Two heartbeat intervals. */
         private static final long SILENT_MS_MAX = 600;

@@ -3,6 +3,7 @@ package io.takhin.daemon.kafka.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.server.util.timer.TimerTask;
@@ -17,6 +18,9 @@ class CoordinatorTimerTest {
         try (var timer = new CoordinatorTimer("takhin-test-")) {
             // Given
             timer.add(task(TimeUnit.HOURS.toMillis(2)));
+            while (thread().orElseThrow().getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
 
             // When
             timer.add(task(50));
@@ -25,8 +29,13 @@ class CoordinatorTimerTest {
             assertTrue(ran.await(30, TimeUnit.SECONDS));
             assertEquals(1, timer.size());
         }
-        assertTrue(Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("takhin-test-timer")));
+        assertEquals(Optional.empty(), thread());
+    }
+
+    private static Optional<Thread> thread() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("takhin-test-timer"))
+                .findAny();
     }
 
     private TimerTask task(long delayMs) {

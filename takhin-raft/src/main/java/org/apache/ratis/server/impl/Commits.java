@@ -64,12 +64,14 @@ public final class Commits {
 
     /**
      * The appenders of the other followers that vote. Empty if this follower has no vote or is catching up, and during
-     * a membership change.
+     * a membership change or a transfer of leadership.
      */
     public static List<LogAppender> otherVoters(LogAppender appender) {
-        var members = ((RaftServerImpl) appender.getServer()).getRaftConf();
+        var server = (RaftServerImpl) appender.getServer();
+        var members = server.getRaftConf();
         if (members.isTransitional()
-                || !members.containsInConf(appender.getServer().getId())
+                || server.getTransferLeadership().isSteppingDown()
+                || !members.containsInConf(server.getId())
                 || !members.containsInConf(appender.getFollowerId())
                 || !((FollowerInfoImpl) appender.getFollower()).isCaughtUp()) {
             return List.of();
