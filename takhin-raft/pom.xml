@@ -72,7 +72,7 @@
                 org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogReader.class, org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogReader$*.class,
                 org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogWorker.class, org/apache/ratis/server/raftlog/segmented/SegmentedRaftLogWorker$*.class,
                 org/apache/ratis/server/storage/RaftStorageImpl.class, org/apache/ratis/server/storage/RaftStorageImpl$*.class,
-                org/apache/ratis/util/AwaitForSignal.class, org/apache/ratis/util/AwaitForSignal$*.class,
+                org/apache/ratis/server/impl/StateMachineUpdater.class, org/apache/ratis/server/impl/StateMachineUpdater$*.class,
                 org/apache/ratis/util/ConcurrentUtils.class, org/apache/ratis/util/ConcurrentUtils$*.class,
                 org/apache/ratis/util/JmxRegister.class, org/apache/ratis/util/JmxRegister$*.class,
                 org/apache/ratis/util/PureJavaCrc32C.class, org/apache/ratis/util/PureJavaCrc32C$*.class,

@@ -46,7 +46,7 @@ public final class Originals {
 
     /**
      * Names of the replacing classes in this module's sources, for instance
-     * {@code org.apache.ratis.util.AwaitForSignal}.
+     * {@code org.apache.ratis.util.ConcurrentUtils}.
      */
     static List<String> patches() throws IOException {
         var patches = new ArrayList<String>();

@@ -25,8 +25,8 @@ class OriginalsTest {
     private static final Map<String, String> IMITATED = Map.of(
             "org.apache.ratis.server.impl.LeaderStateImpl", "Commits has its updateCommit",
             "org.apache.ratis.server.impl.RaftServerImpl",
-                    "Commits and Votes hold its monitor, as it does to append a request, to vote and to change its"
-                            + " role",
+                    "Commits, Proposals and Votes hold its monitor, as it does to append a request, to vote and to"
+                            + " change its role",
             "org.apache.ratis.server.impl.ServerState",
                     "Commits advances its commit index and Votes persists its vote, from threads that Ratis doesn't"
                             + " use for it",

@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.ConcurrentUtils;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +38,7 @@ class PatchArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(KNOWN)
                 .check(new ClassFileImporter()
-                        .importUrl(AwaitForSignal.class
+                        .importUrl(ConcurrentUtils.class
                                 .getProtectionDomain()
                                 .getCodeSource()
                                 .getLocation()));

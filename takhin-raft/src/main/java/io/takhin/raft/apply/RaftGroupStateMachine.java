@@ -27,13 +27,13 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Proposals;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +45,10 @@ import org.slf4j.LoggerFactory;
  * node. It applies committed entries, takes and installs snapshots, and passes changes of leadership on to
  * {@link RaftGroupEvents}.
  *
- * <p><b>Applying.</b> Ratis calls {@link #applyTransaction} on one thread, in log order. The machine turns every entry,
- * also an invalid one, into a reply that is the same on all replicas. So an exception means a local failure, such as
- * running out of memory. Continuing would skip the entry on this replica alone, so the failure is reported as fatal for
- * the node. An entry of a newer feature level stops the replica as well, but is reported as unsupported. Only
+ * <p><b>Applying.</b> Ratis calls {@link #apply(LogEntryProto)} on one thread, in log order. The machine turns every
+ * entry, also an invalid one, into a reply that is the same on all replicas. So an exception means a local failure,
+ * such as running out of memory. Continuing would skip the entry on this replica alone, so the failure is reported as
+ * fatal for the node. An entry of a newer feature level stops the replica as well, but is reported as unsupported. Only
  * {@link #applyUncommitted} applies entries that may not be committed, when a Raft group is replaced after the loss of
  * its majority.
  *
@@ -65,10 +65,9 @@ import org.slf4j.LoggerFactory;
  * the entry after the snapshot. {@link #pendingInstall} describes a case in which Ratis misses the completion.
  *
  * <p><b>Proposals.</b> Only this node's {@link LocalSubmitter} may append entries, so nothing reaches the log that the
- * leader has not checked. The submitter is notified just before each append, which lets it distinguish a request that
- * was refused from one with an unknown outcome.
+ * leader has not checked. The submitter gets the reply to each of its entries, and learns when the leadership ends.
  */
-public final class RaftGroupStateMachine extends BaseStateMachine {
+public final class RaftGroupStateMachine extends BaseStateMachine implements Proposals.Applier {
 
     /**
      * What a state machine is built from: the machine that it adapts, the writer of its snapshots, and the receiver of
@@ -169,14 +168,12 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-        LogEntryProto entry = context.getLogEntry();
+    public void apply(LogEntryProto entry) {
+        var content = entry.getStateMachineLogEntry();
         var reply = apply(
                 new LogPosition(entry.getTerm(), entry.getIndex()),
-                entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-        return CompletableFuture.completedFuture(
-                reply.map(bytes -> Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes)))
-                        .orElse(Message.EMPTY));
+                content.getLogData().asReadOnlyByteBuffer());
+        submitter.applied(content, reply.orElseGet(() -> new byte[0]));
     }
 
     /**
@@ -375,20 +372,11 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** Refuses requests that don't come from this node's submitter, because only its entries have been checked. */
+    /** Refuses the writes of Ratis's clients, because only the entries of this node's submitter have been checked. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        var context = super.startTransaction(request);
-        if (!submitter.isOwn(request)) {
-            context.setException(new StateMachineException("entries are proposed by the leader itself", null, false));
-        }
-        return context;
-    }
-
-    @Override
-    public TransactionContext preAppendTransaction(TransactionContext context) {
-        submitter.appending(context.getClientRequest());
-        return context;
+        return super.startTransaction(request)
+                .setException(new StateMachineException("entries are proposed by the leader itself", null, false));
     }
 
     @Override
@@ -398,6 +386,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
+        submitter.leadershipEnded();
         events.following(id);
     }
 

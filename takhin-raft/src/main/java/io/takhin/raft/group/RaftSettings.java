@@ -48,13 +48,6 @@ public final class RaftSettings {
         elections(p, options);
         log(p, options);
         appender(p);
-        // Back-pressure: further writes are refused with ResourceUnavailable, which clients see as OVERLOADED.
-        RaftServerConfigKeys.Write.setElementLimit(p, 4096);
-        RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf(PENDING_BYTES_MAX));
-        // Snapshots are triggered by bytes and time, not by the number of entries.
-        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
-        // Retries are detected by producer ids; the cache would keep 0.3 KB for each request on every member.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(p, seconds(1));
         // Linearizable reads rely on the leader's lease, or on a round of heartbeats.
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(p, seconds(READ_TIMEOUT.toSeconds()));
@@ -95,9 +88,6 @@ public final class RaftSettings {
         // If enabled, each advance of the commit index costs an entry and an fsync. Without it, idle followers learn
         // the commit index from the next heartbeat.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
-        // Otherwise a dead follower would keep the log from being purged until the disk is full. A follower that
-        // returns late copies a snapshot.
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
         // A purge only closes and deletes whole files, so it can run often.
         RaftServerConfigKeys.Log.setPurgeGap(p, 16);
         // Counted in entries: 256 entries of 1 MiB are a quarter of a gigabyte.

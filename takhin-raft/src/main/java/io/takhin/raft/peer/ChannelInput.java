@@ -14,11 +14,11 @@ final class ChannelInput extends InputStream {
 
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** The size after a read has filled the small buffer. Most connections carry no large messages. */
+    /** Replaces the small buffer, which is on the heap, once a read has filled it. Few connections need that. */
     private static final int LARGE_BYTES = 256 << 10;
 
     private final ReadableByteChannel channel;
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALL_BYTES);
+    private ByteBuffer buffer = ByteBuffer.allocate(SMALL_BYTES);
 
     /** Returns the bytes that were already {@code consumed} from the channel first. */
     ChannelInput(ReadableByteChannel channel, byte... consumed) {
