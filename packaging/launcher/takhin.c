@@ -8,7 +8,7 @@
  *   <directory>/lib/            jars
  *   <directory>/lib/native/     the native libraries for compression
  *   <directory>/files           sizes and times of the files that the caches were created from, in class path order
- *   <directory>/jvm/            access.jvm, serve.jvm, one-core.jvm, cli.jvm
+ *   <directory>/jvm/            access.jvm, serve.jvm, few-cores.jvm, cli.jvm
  *   <directory>/quick           the commands that use the small cache, one per line
  *   <directory>/{serve,quick,cli}.aot ahead-of-time caches */
 #include <dlfcn.h>
@@ -132,10 +132,9 @@ static uint64_t online_cores(void) {
 /* With few cores, a concurrent collector takes CPU time from the application; see the figures in
  * docs/adr/0025-jvm-options.md. A collector in TAKHIN_JAVA_OPTS replaces this choice, because the JVM accepts only one. */
 static void add_jvm_of_size(struct arguments *arguments, const char *directory, const char *user_options) {
-    uint64_t cores = core_limit(SELF_CGROUP, CGROUP_ROOT, online_cores());
-    bool few = cores < CORES_MANY;
-    if (cores < 2) {
-        add_file(arguments, format_text("%s/jvm/one-core.jvm", directory));
+    bool few = core_limit(SELF_CGROUP, CGROUP_ROOT, online_cores()) < CORES_MANY;
+    if (few) {
+        add_file(arguments, format_text("%s/jvm/few-cores.jvm", directory));
     }
     add_heap(arguments, few && !chooses_collector(user_options));
     if (!chooses_collector(user_options)) {

@@ -29,7 +29,7 @@ rm -r "$app/classes"
 printf '# a comment\n\n-Xmx64m\n-Xlog:disable\n' >"$app/jvm/cli.jvm"
 printf -- '-Dlevel=access\n' >"$app/jvm/access.jvm"
 printf -- '-Dlevel=serve\n-Xlog:disable\n' >"$app/jvm/serve.jvm"
-printf -- '-Dcores=1\n' >"$app/jvm/one-core.jvm"
+printf -- '-Dcores=few\n' >"$app/jvm/few-cores.jvm"
 list_files() { (cd "$app" && stat -c '%s %Y %n' lib/program.jar >files); }
 list_files
 takhin=$app/bin/takhin
@@ -100,7 +100,7 @@ for cores in 1 2; do
   heap=$(sed -n 's/^option -Xmx\(.*\)m$/\1/p' <<<"$out")
   ((heap >= 128 && heap <= 1024)) || fail "$heap MiB of heap"
   has "$out" "option -Xmn$(((heap > 384 ? 384 : heap) / 6))m"
-  if ((cores == 1)); then has "$out" 'option -Dcores=1'; else lacks "$out" -Dcores=1; fi
+  has "$out" 'option -Dcores=few'
 done
 out=$(TAKHIN_JAVA_OPTS='-Da=b -XX:+UseParallelGC' "$takhin" serve)
 lacks "$out" UseSerialGC

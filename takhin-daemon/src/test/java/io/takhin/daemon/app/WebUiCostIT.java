@@ -32,7 +32,8 @@ class WebUiCostIT {
             // As packages run it, unlike the nodes of other tests.
             cluster.set(
                     "JDK_JAVA_OPTIONS",
-                    "@" + Path.of("..", "packaging", "jvm", "serve.jvm").toAbsolutePath());
+                    "@" + Path.of("..", "packaging", "jvm", "serve.jvm").toAbsolutePath() + " @"
+                            + Path.of("..", "packaging", "jvm", "few-cores.jvm").toAbsolutePath());
             cluster.set("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4");
             cluster.startVoters(1, 2, 3);
             try (var _ = new WebUiSamples(cluster.kafka(1))) {
