@@ -84,7 +84,8 @@ class LocalSubmitterTest {
         // Then
         assertEquals(Submitted.Reason.OVERLOADED, refused.reason());
         for (int n = 0; n < answers.size(); n++) {
-            var applied = assertInstanceOf(Submitted.Applied.class, answers.get(n).get());
+            var applied =
+                    assertInstanceOf(Submitted.Applied.class, answers.get(n).get());
             assertArrayEquals(new byte[] {(byte) n}, applied.reply());
         }
         assertInstanceOf(Submitted.Applied.class, submitByte().get());
