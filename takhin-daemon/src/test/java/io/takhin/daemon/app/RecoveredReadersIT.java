@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.cluster.Recoveries;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -80,6 +83,43 @@ class RecoveredReadersIT {
             cluster.await(
                     "the end of the warning",
                     () -> cluster.problems(1, "copies-kept").isEmpty());
+        }
+    }
+
+    @Test
+    void aCommitThatOutlastsItsTopicDoesNotApplyToTheNextOneWithThatName() throws Exception {
+        try (var nodes = new EmbeddedCluster(directory, 3)) {
+            // Given: the group's coordinator is down while the topic is replaced
+            cluster = nodes;
+            cluster.form();
+            try (var admin = Admin.create(settings("admin"))) {
+                var jobs = new NewTopic(JOBS.topic(), Map.of(0, List.of(1)));
+                admin.createTopics(List.of(
+                                jobs,
+                                new NewTopic(TopicNames.CONSUMER_OFFSETS, Map.of(0, List.of(3)))
+                                        .configs(Map.of("cleanup.policy", "compact"))))
+                        .all()
+                        .get();
+                produce("old", 3);
+                seek(admin, "readers", 3);
+                cluster.stop(3);
+
+                // When
+                admin.deleteTopics(List.of(JOBS.topic())).all().get();
+                admin.createTopics(List.of(jobs)).all().get();
+                cluster.start(3);
+                cluster.awaitHealthy();
+
+                // Then
+                var byName = Map.of("readers", new ListConsumerGroupOffsetsSpec().topicPartitions(List.of(JOBS)));
+                assertNull(admin.listConsumerGroupOffsets(byName)
+                        .partitionsToOffsetAndMetadata()
+                        .get()
+                        .get(JOBS));
+                assertNull(committed(admin, "readers"));
+                seek(admin, "readers", 1);
+                assertEquals(new OffsetAndMetadata(1), committed(admin, "readers"));
+            }
         }
     }
 

@@ -83,7 +83,7 @@ record OffsetHandlers(
                         topic.topicId(), state.name(), partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         if (!kept.isEmpty()) {
             kept.forEach(each -> each.setCommittedLeaderEpoch(recovered.storedEpoch(
-                    context, state.partition(each.partitionIndex()), each.committedLeaderEpoch())));
+                    context.clientInformation, state.partition(each.partitionIndex()), each.committedLeaderEpoch())));
             known.add(new OffsetCommitRequestTopic()
                     .setTopicId(TopicIds.uuid(state.id()))
                     .setName(state.name())
@@ -136,7 +136,7 @@ record OffsetHandlers(
                         topic.topicId(), state.name(), partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         if (!kept.isEmpty()) {
             kept.forEach(each -> each.setCommittedLeaderEpoch(recovered.storedEpoch(
-                    context, state.partition(each.partitionIndex()), each.committedLeaderEpoch())));
+                    context.clientInformation, state.partition(each.partitionIndex()), each.committedLeaderEpoch())));
             known.add(new TxnOffsetCommitRequestTopic()
                     .setTopicId(TopicIds.uuid(state.id()))
                     .setName(state.name())
@@ -163,15 +163,17 @@ record OffsetHandlers(
 
     private CompletableFuture<OffsetFetchResponseGroup> fetchGroup(
             RequestContext context, OffsetFetchRequest request, OffsetFetchRequestGroup group) {
-        boolean byId = OffsetFetchRequest.useTopicIds(request.version());
+
         if (OffsetFetchRequest.requestAllOffsets(group)) {
             return coordinator
                     .fetchOffsets(context, group, request.requireStable())
-                    .thenApply(found -> byId ? withIds(found) : found);
+                    .thenCompose(found -> found.errorCode() == Errors.NONE.code()
+                            ? ofPresentTopics(context, request, group, found)
+                            : CompletableFuture.completedFuture(found));
         }
         var unknown = new ArrayList<OffsetFetchResponseTopics>();
         var known = group.duplicate();
-        known.setTopics(byId ? named(group.topics(), unknown) : group.topics());
+        known.setTopics(resolved(group.topics(), OffsetFetchRequest.useTopicIds(request.version()), unknown));
         return coordinator.fetchOffsets(context, known, request.requireStable()).thenApply(found -> {
             if (found.errorCode() == Errors.NONE.code()) {
                 found.topics().addAll(unknown);
@@ -180,18 +182,28 @@ record OffsetHandlers(
         });
     }
 
-    /** Adds the names to the requested topics. Adds an error to {@code unknown} for each unknown id. */
-    private List<OffsetFetchRequestTopics> named(
-            List<OffsetFetchRequestTopics> topics, List<OffsetFetchResponseTopics> unknown) {
+    /**
+     * Gives the requested topics both their names and ids, and adds an error to {@code unknown} for each unknown id.
+     * With the id, the coordinator ignores the commits of another topic that had the same name: they remain if a
+     * recovery has lost it, or if it was deleted while no coordinator had loaded the group.
+     */
+    private List<OffsetFetchRequestTopics> resolved(
+            List<OffsetFetchRequestTopics> topics, boolean byId, List<OffsetFetchResponseTopics> unknown) {
         var image = backend.metadata();
-        var named = new ArrayList<OffsetFetchRequestTopics>();
+        var resolved = new ArrayList<OffsetFetchRequestTopics>();
         for (var topic : topics) {
-            image.topic(TopicIds.id(topic.topicId()))
-                    .ifPresentOrElse(
-                            state -> named.add(topic.duplicate().setName(state.name())),
-                            () -> unknown.add(refused(topic)));
+            var state = TopicIds.find(image, topic.topicId(), topic.name());
+            if (state.isPresent()) {
+                resolved.add(topic.duplicate()
+                        .setName(state.get().name())
+                        .setTopicId(TopicIds.uuid(state.get().id())));
+            } else if (byId) {
+                unknown.add(refused(topic));
+            } else {
+                resolved.add(topic);
+            }
         }
-        return named;
+        return resolved;
     }
 
     private static OffsetFetchResponseTopics refused(OffsetFetchRequestTopics topic) {
@@ -207,15 +219,36 @@ record OffsetHandlers(
                         .toList());
     }
 
-    /** Adds the topic ids. Omits deleted topics, which have none. */
-    private OffsetFetchResponseGroup withIds(OffsetFetchResponseGroup found) {
+    /**
+     * The coordinator compares the ids only of requested topics, so all offsets of a group are fetched again that way.
+     */
+    private CompletableFuture<OffsetFetchResponseGroup> ofPresentTopics(
+            RequestContext context,
+            OffsetFetchRequest request,
+            OffsetFetchRequestGroup group,
+            OffsetFetchResponseGroup all) {
         var image = backend.metadata();
-        var kept = new ArrayList<OffsetFetchResponseTopics>();
-        for (var topic : found.topics()) {
-            image.topic(topic.name())
-                    .ifPresent(state -> kept.add(topic.duplicate().setTopicId(TopicIds.uuid(state.id()))));
-        }
-        return found.duplicate().setTopics(kept);
+        var topics = all.topics().stream()
+                .flatMap(topic -> image.topic(topic.name()).stream()
+                        .map(state -> new OffsetFetchRequestTopics()
+                                .setName(state.name())
+                                .setTopicId(TopicIds.uuid(state.id()))
+                                .setPartitionIndexes(topic.partitions().stream()
+                                        .map(OffsetFetchResponsePartitions::partitionIndex)
+                                        .filter(number -> TopicIds.has(state, number))
+                                        .toList())))
+                .toList();
+        return coordinator
+                .fetchOffsets(context, group.duplicate().setTopics(topics), request.requireStable())
+                .thenApply(found -> {
+                    found.topics()
+                            .forEach(topic -> topic.partitions()
+                                    .removeIf(each -> each.committedOffset() == OffsetFetchResponse.INVALID_OFFSET
+                                            && each.errorCode() == Errors.NONE.code()
+                                            && OffsetFetchResponse.NO_METADATA.equals(each.metadata())));
+                    found.topics().removeIf(topic -> topic.partitions().isEmpty());
+                    return found;
+                });
     }
 
     private static Errors error(Throwable failure) {

@@ -7,9 +7,9 @@ import io.takhin.daemon.port.Partitions;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.requests.RequestContext;
 
 /**
  * Keeps consumer groups from skipping the records that are written after a recovery has shortened a log: an offset that
@@ -24,10 +24,9 @@ record RecoveredOffsets(Partitions backend) {
     private static final String JAVA_CLIENT = "apache-kafka-java";
 
     /** What is stored as the leader epoch of a commit. Some clients, such as Sarama, send 0 when they know none. */
-    int storedEpoch(RequestContext context, PartitionId id, int committedEpoch) {
+    int storedEpoch(ClientInformation client, PartitionId id, int committedEpoch) {
         boolean known = committedEpoch > 0
-                || (committedEpoch == 0
-                        && context.clientInformation.softwareName().equals(JAVA_CLIENT));
+                || (committedEpoch == 0 && client.softwareName().equals(JAVA_CLIENT));
         return known
                 ? committedEpoch
                 : backend.metadata()

@@ -6,6 +6,7 @@ import io.takhin.common.backup.BackupInput;
 import io.takhin.common.model.TopicNames;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.kafka.txn.CommittedBatches;
 import java.io.IOException;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
@@ -93,7 +95,9 @@ public final class RestoredPositions {
             var read = serde.deserialize(record.key(), record.value());
             if (read.key() instanceof OffsetCommitKey key && key.topic().equals(topic.name())) {
                 var positions = groups.computeIfAbsent(key.group(), _ -> new TreeMap<>());
-                if (read.value() != null && read.value().message() instanceof OffsetCommitValue value) {
+                if (read.value() != null
+                        && read.value().message() instanceof OffsetCommitValue value
+                        && isForTopic(value)) {
                     positions.put(
                             key.partition(),
                             new TopicRestore.Position(
@@ -105,6 +109,12 @@ public final class RestoredPositions {
         } catch (RuntimeException e) {
             unreadable++;
         }
+    }
+
+    /** A commit can outlast its topic, and another one may have that name now. */
+    private boolean isForTopic(OffsetCommitValue commit) {
+        return commit.topicId().equals(Uuid.ZERO_UUID)
+                || TopicIds.id(commit.topicId()).toString().equals(topic.id());
     }
 
     /** The number of records that could not be read. The coordinator skips them as well. */
