@@ -34,6 +34,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             run("takhin-raft", "LostEntriesTest#keepsWhat*", "seeds=500"),
             simulation("PlacementSimulationTest#clustersLoseNothing*", "seeds=20"),
             simulation("OutdatedMetadataTest#allPartitions*", "seeds=5"),
+            simulation("RepeatedRecoveriesTest", "seeds=10"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),
             daemon("GrowAndShrinkIT", "restarts=true"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),

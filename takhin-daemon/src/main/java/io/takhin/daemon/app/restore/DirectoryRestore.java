@@ -28,6 +28,7 @@ import io.takhin.daemon.core.metadata.Generations;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.security.SecurityChange;
@@ -215,6 +216,7 @@ public final class DirectoryRestore {
             bytes = records.fill(observer, progress);
             image = image.with(List.of(new MetadataEvent.ProducerIdsAllocated(
                     records.nextProducerId(), MetadataMachine.PRODUCER_IDS_SKIPPED)));
+            image = accepted(image, MetadataIndex.restoredAfter(records.term()));
             InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
             InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
         }

@@ -6,6 +6,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.placement.DataGroupLoad;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendReply;
@@ -153,17 +154,21 @@ public final class DataGroup implements ClusterMachine {
         return copy.clear().put(entry).flip();
     }
 
+    private void place(TopicState topic) {
+        image.topic(topic.id()).ifPresent(placed -> replicas.expectEnd(topic.id(), placed.metadataIndex()));
+        var partitions = image.partitionsOf(topic).filter(this::owns).toList();
+        // An older group may still have a replica here, whose removal must not delete these logs.
+        replicas.take(image, partitions.stream());
+        try (var _ = replicas.keepForgotten(topic)) {
+            replicas.place(image, topic, partitions);
+            partitions.forEach(id -> replicas.run(id, log -> LogEffects.place(log, image.partition(id))));
+        }
+        partitions.forEach(signals::leadershipChanged);
+    }
+
     private void carryOut(LogEffect effect) {
         switch (effect) {
-            case LogEffect.Place(var topic) -> {
-                image.topic(topic.id()).ifPresent(placed -> replicas.expectEnd(topic.id(), placed.metadataIndex()));
-                var partitions = image.partitionsOf(topic).filter(this::owns).toList();
-                // An older group may still have a replica here, whose removal must not delete these logs.
-                replicas.take(image, partitions.stream());
-                replicas.place(image, topic, partitions);
-                partitions.forEach(id -> replicas.run(id, log -> LogEffects.place(log, image.partition(id))));
-                partitions.forEach(signals::leadershipChanged);
-            }
+            case LogEffect.Place(var topic) -> place(topic);
             case LogEffect.Adopt adopt -> {
                 var topic = adopt.topic();
                 if (!adopt.partitions().isEmpty()) {

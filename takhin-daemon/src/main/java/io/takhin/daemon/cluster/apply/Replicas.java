@@ -8,6 +8,7 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -288,6 +289,14 @@ public final class Replicas {
             }
             offline.forget(partitions);
         }
+    }
+
+    /**
+     * Keeps the records that are removed until the result is closed in the trash, if they may be the last copy of a
+     * partition that a recovery has forgotten, and that was added again in another data group.
+     */
+    public Subscription keepForgotten(TopicState topic) {
+        return topic.generations().hasRecovery() ? store.keepRemoved() : () -> {};
     }
 
     /** Deletes logs that no data group on this node has. */

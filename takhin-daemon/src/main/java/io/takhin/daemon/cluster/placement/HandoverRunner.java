@@ -95,8 +95,10 @@ public record HandoverRunner(DataGroups groups) {
         for (var part : states) {
             var adopted = part.stream()
                     .flatMap(state -> metadata.topic(state.topic().id()).stream()
-                            .map(topic ->
-                                    new DataSnapshot.Topic(step.handedOver(topic), metadataIndex, state.partitions())))
+                            .map(topic -> new DataSnapshot.Topic(
+                                    step.handedOver(topic, MetadataIndex.range(metadata)),
+                                    metadataIndex,
+                                    state.partitions())))
                     .toList();
             index = groups.command(step.to(), new DataCommand.Adopt(adopted)).index();
         }

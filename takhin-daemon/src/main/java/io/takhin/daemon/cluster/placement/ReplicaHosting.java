@@ -131,7 +131,7 @@ public final class ReplicaHosting {
         for (var id : leftovers.find(
                 metadata, node.nodeId(), images, id -> store.replica(id).isPresent())) {
             var topic = metadata.topic(id.topicId()).orElseThrow();
-            try {
+            try (var _ = groups.replicas().keepForgotten(topic)) {
                 groups.replicas().remove(topic, List.of(id));
             } catch (IOException e) {
                 LOG.atWarn()

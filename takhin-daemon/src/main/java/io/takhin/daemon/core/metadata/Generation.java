@@ -2,21 +2,31 @@ package io.takhin.daemon.core.metadata;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The time for which one data group holds a partition, like a region epoch in TiKV. Each handover begins the next one.
  *
- * @param number 0 for a new partition. Of the data groups that have a partition on a node, only the one with the
- *     highest number writes, truncates or deletes its log
+ * @param number 0 for a partition of a new topic. Of the data groups that have a partition on a node, only the one with
+ *     the highest number writes, truncates or deletes its log
  * @param epochBase what is added to a term of the data group to get the partition's leader epoch; may be negative
- * @param recoveries for each recovery of the partition's data group, in order, a leader epoch that separates the
- *     earlier leaders from the later ones. The later ones may use offsets again
+ * @param recoveries ascending leader epochs before each of which a recovery may have shortened the log, so that the
+ *     later leaders may use offsets again
  */
 public record Generation(int number, int epochBase, List<Integer> recoveries) {
 
     /** That of a partition whose leader epochs are the terms of its first data group. */
     public static final Generation FIRST = new Generation(0, 0);
+
+    /**
+     * The generations and leader epochs that are reserved for each recovery epoch. A recovery of the metadata may
+     * forget partitions, handovers and other recoveries, whose numbers readers and data groups still know.
+     */
+    static final int RANGE_SIZE = 1_000_000;
+
+    /** Later recovery epochs share a range, so that leader epochs stay below 2^31. */
+    private static final int RANGES = 1000;
 
     /** Copies the list. */
     public Generation {
@@ -49,11 +59,35 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
     }
 
     /** The generation after a handover, see {@link HandoverStep}. */
-    Generation next(int epochShift, boolean recovers) {
-        int base = Math.addExact(epochBase, epochShift);
+    Generation next(int epochShift) {
+        return new Generation(number + 1, Math.addExact(epochBase, epochShift), recoveries);
+    }
+
+    /** This generation as that of a partition whose log a recovery continues, see {@link MetadataIndex#range}. */
+    Generation recoveredIn(int range) {
+        int first = firstOf(range);
+        var added = Stream.concat(Stream.of(epochBase), starts(range).filter(start -> start > epochBase));
         return new Generation(
-                number + 1,
-                base,
-                recovers ? Stream.concat(recoveries.stream(), Stream.of(base)).toList() : recoveries);
+                Math.max(number, first),
+                Math.max(epochBase, first),
+                Stream.concat(recoveries.stream(), added).toList());
+    }
+
+    /**
+     * This generation as that of a partition that is added to a topic, which may have had it in an earlier recovery
+     * epoch.
+     */
+    Generation addedIn(int range) {
+        int first = firstOf(range);
+        return new Generation(first, first + epochBase, starts(range).toList());
+    }
+
+    private static int firstOf(int range) {
+        return Math.min(range, RANGES) * RANGE_SIZE;
+    }
+
+    /** A log may have records of each earlier recovery epoch, whatever the metadata remembers. */
+    private static Stream<Integer> starts(int range) {
+        return IntStream.rangeClosed(1, Math.min(range, RANGES)).mapToObj(Generation::firstOf);
     }
 }

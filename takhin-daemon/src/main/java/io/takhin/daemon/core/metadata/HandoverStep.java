@@ -68,12 +68,17 @@ public record HandoverStep(int from, int to, List<PartitionId> partitions, int e
         return sourceTerm + EPOCHS_SKIPPED - targetTerm;
     }
 
-    /** The topic with the changed partitions in their next group and generation. */
-    public TopicState handedOver(TopicState topic) {
+    /**
+     * The topic with the changed partitions in their next group and generation, given the {@link MetadataIndex#range}.
+     */
+    public TopicState handedOver(TopicState topic, int range) {
         var numbers = partitions.stream()
                 .filter(partition -> partition.topicId().equals(topic.id()))
                 .map(PartitionId::partition)
                 .collect(Collectors.toSet());
-        return topic.handedOver(numbers::contains, to, epochShift, recovers);
+        return topic.handedOver(
+                numbers::contains,
+                to,
+                last -> recovers ? last.next(epochShift).recoveredIn(range) : last.next(epochShift));
     }
 }

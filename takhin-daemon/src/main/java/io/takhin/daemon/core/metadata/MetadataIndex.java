@@ -10,19 +10,44 @@ import java.util.Map;
  */
 public final class MetadataIndex {
     private static final String EPOCH = "epoch";
+    private static final String RESTORED_RANGE = "restored-range";
     private static final int LOG_INDEX_BITS = 40;
 
     private MetadataIndex() {}
 
     /** The command from which on indexes are higher than all those of earlier epochs. */
     public static MetadataCommand beginEpoch(int number) {
-        return new MetadataCommand.AlterNodeConfigs(
-                ClusterControl.DELETION_PAUSE, Map.of(EPOCH, String.valueOf(number)), List.of());
+        return set(EPOCH, number);
     }
 
     /** That of an image at a log index. */
     public static long of(MetadataImage image, long logIndex) {
-        var epoch = image.control().configsOf(ClusterControl.DELETION_PAUSE).getOrDefault(EPOCH, "0");
-        return (Long.parseLong(epoch) << LOG_INDEX_BITS) + logIndex;
+        return ((long) get(image, EPOCH) << LOG_INDEX_BITS) + logIndex;
+    }
+
+    /**
+     * The command with which a restored cluster continues the {@link #range} of the saved one, given its highest leader
+     * epoch.
+     */
+    public static MetadataCommand restoredAfter(long leaderEpoch) {
+        return set(RESTORED_RANGE, Math.toIntExact(leaderEpoch / Generation.RANGE_SIZE));
+    }
+
+    /**
+     * The number of the range of {@link Generation}s and leader epochs that is reserved for the present recovery epoch;
+     * 0 if the metadata was never recovered.
+     */
+    public static int range(MetadataImage image) {
+        return get(image, RESTORED_RANGE) + get(image, EPOCH);
+    }
+
+    private static MetadataCommand set(String name, int value) {
+        return new MetadataCommand.AlterNodeConfigs(
+                ClusterControl.DELETION_PAUSE, Map.of(name, String.valueOf(value)), List.of());
+    }
+
+    private static int get(MetadataImage image, String name) {
+        return Integer.parseInt(
+                image.control().configsOf(ClusterControl.DELETION_PAUSE).getOrDefault(name, "0"));
     }
 }

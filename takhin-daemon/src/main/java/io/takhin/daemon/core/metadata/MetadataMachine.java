@@ -247,27 +247,33 @@ public final class MetadataMachine {
         }
         var choice = add.groups();
         return choice == null
-                ? added(topic, add, TopicDistribution.moreGroups(image, topic, total), Map.of())
+                ? added(image, topic, add, TopicDistribution.moreGroups(image, topic, total), Map.of())
                 : PlacementMachine.choose(
                         image,
                         choice,
                         TopicDistribution.replicas(image, topic),
                         () -> added(
+                                image,
                                 topic,
                                 add,
                                 choice.groups(topic.id(), topic.partitionCount(), total),
-                                // The data group may know them from before the recovery, with a higher epoch base.
-                                DeletionPause.isIn(image) ? Map.of() : choice.generations()));
+                                choice.generations()));
     }
 
     private static Decision added(
-            TopicState topic, AddPartitions add, List<Integer> groups, Map<Integer, Generation> byGroup) {
+            MetadataImage image,
+            TopicState topic,
+            AddPartitions add,
+            List<Integer> groups,
+            Map<Integer, Generation> byGroup) {
         var all = Stream.concat(topic.groups().stream(), groups.stream()).toList();
+        int range = MetadataIndex.range(image);
         var generations = Generations.of(
                 all,
                 number -> number < topic.partitionCount()
                         ? topic.generation(number)
-                        : byGroup.getOrDefault(all.get(number), Generation.FIRST));
+                        : byGroup.getOrDefault(all.get(number), Generation.FIRST)
+                                .addedIn(range));
         var added = new PartitionsAdded(topic.id(), groups, add.assignment(), generations);
         return fitting(topic.withMore(groups, added.assignment(), generations), added);
     }

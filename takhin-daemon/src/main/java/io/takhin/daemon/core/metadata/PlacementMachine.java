@@ -273,8 +273,10 @@ public final class PlacementMachine {
                 HandoverStep.epochShift(from.stage() instanceof DataGroupStage.GivenUp(var term) ? term : 0, toTerm);
         return image.topicsByName().stream()
                 .filter(topic -> topic.groups().contains(from.group()))
-                .map(topic -> handedOver(
-                        topic.handedOver(number -> topic.groups().get(number) == from.group(), to, shift, true)))
+                .map(topic -> handedOver(topic.handedOver(
+                        number -> topic.groups().get(number) == from.group(),
+                        to,
+                        last -> last.next(shift).recoveredIn(MetadataIndex.range(image)))))
                 .toList();
     }
 
@@ -313,7 +315,7 @@ public final class PlacementMachine {
                 image,
                 all.handoverStep(null),
                 image.topicsOf(step).stream()
-                        .map(topic -> handedOver(step.handedOver(topic)))
+                        .map(topic -> handedOver(step.handedOver(topic, MetadataIndex.range(image))))
                         .toList());
     }
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -180,10 +181,10 @@ public record TopicState(
     }
 
     /** A copy in which some partitions, by number, have begun their next generation in another data group. */
-    TopicState handedOver(IntPredicate partitions, int to, int epochShift, boolean recovers) {
+    TopicState handedOver(IntPredicate partitions, int to, UnaryOperator<Generation> next) {
         return changed(
                 number -> partitions.test(number) ? to : groups.get(number),
-                number -> partitions.test(number) ? generation(number).next(epochShift, recovers) : generation(number));
+                number -> partitions.test(number) ? next.apply(generation(number)) : generation(number));
     }
 
     /**

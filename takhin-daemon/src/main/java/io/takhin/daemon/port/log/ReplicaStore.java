@@ -165,7 +165,9 @@ public interface ReplicaStore extends LogStore {
         partitions.forEach(task);
     }
 
-    /** Keeps the files of the logs that are removed until the result is closed in the trash for a day. Thread-safe. */
+    /**
+     * Keeps the logs and ends of logs that are removed until the result is closed in the trash for a day. Thread-safe.
+     */
     default Subscription keepRemoved() {
         return () -> {};
     }

@@ -61,7 +61,7 @@ public record LeaderEpochs(List<Entry> entries) {
     }
 
     /** See {@link OffsetQuery.EndOfEpoch}. */
-    OffsetAt endOf(int epoch, long highWatermark) {
+    public OffsetAt endOf(int epoch, long highWatermark) {
         if (epoch < 0 || epoch > latest()) {
             return OffsetAt.NONE;
         }

@@ -77,7 +77,7 @@ public final class Trash {
 
     /** Removes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
     public Path take(Path victim, long delayMs) throws IOException {
-        boolean keeps = (keepsTruncated() || keepers.get() > 0) && Files.isDirectory(victim);
+        boolean keeps = keepsTruncated() && Files.isDirectory(victim);
         var target = free(keeps ? KEPT : "", victim);
         try {
             Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE);
@@ -118,14 +118,14 @@ public final class Trash {
         keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
     }
 
-    /** Keeps the directories that are removed until the result is closed, once. */
+    /** Keeps the ends and directories of logs that are removed until the result is closed, once. */
     public Subscription keepRemoved() {
         keepers.incrementAndGet();
         return keepers::decrementAndGet;
     }
 
     private boolean keepsTruncated() {
-        return time.nanoseconds() - keepUntilNanos < 0;
+        return keepers.get() > 0 || time.nanoseconds() - keepUntilNanos < 0;
     }
 
     /** Called before a truncation of a log removes the batches of a file from a position on. */

@@ -221,10 +221,29 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    void aPartitionThatIsAddedAgainLeavesTheForgottenRecordsInTheTrash() throws IOException {
+        // Given
+        var node = node("a");
+        node.append(GOOD, Records.batch("last copy"));
+        var again = new HandoverStep(0, 1, List.of(GOOD), 1000, true).handedOver(TOPIC, 1);
+
+        // When
+        new DataGroup(1, node.replicas, new Signals(), faults)
+                .apply(1, 0, DataGroup.toBytes(new DataCommand.PlaceTopic(again, 8)));
+
+        // Then
+        assertEquals(0, node.end(GOOD));
+        try (var kept = Files.find(directory, 5, (path, _) -> path.toString().contains(".trash/stray-"))) {
+            assertTrue(Files.readString(kept.findFirst().orElseThrow(), StandardCharsets.ISO_8859_1)
+                    .contains("last copy"));
+        }
+    }
+
+    @Test
     void aLaggingGroupDoesNotConfigureALogThatItHasHandedOver() throws IOException {
         // Given
         var replicas = node("a").replicas;
-        var handedOver = new HandoverStep(0, 1, List.of(GOOD), 1000).handedOver(TOPIC);
+        var handedOver = new HandoverStep(0, 1, List.of(GOOD), 1000).handedOver(TOPIC, 0);
         var adoption = new DataCommand.Adopt(List.of(new DataSnapshot.Topic(handedOver, 8, List.of())));
         replicas.take(DataMachine.command(DataGroupImage.empty(1), 0, adoption).image(), Stream.of(GOOD));
 
@@ -902,7 +921,7 @@ class ReplicaRecoveryTest {
                 .getFirst()
                 .partitions();
         node.apply(DataGroup.toBytes(new DataCommand.Adopt(List.of(new DataSnapshot.Topic(
-                new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(COMPACTED), 8, states)))));
+                new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(COMPACTED, 0), 8, states)))));
         assertTrue(node.replicas.isOffline(BROKEN));
 
         // When
@@ -1011,7 +1030,7 @@ class ReplicaRecoveryTest {
         var states = DataSnapshot.partitions(node.group.image(), List.of(BROKEN))
                 .getFirst()
                 .partitions();
-        var topic = new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(TOPIC);
+        var topic = new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(TOPIC, 0);
         child.apply(3, 0, DataGroup.toBytes(new DataCommand.Adopt(List.of(new DataSnapshot.Topic(topic, 8, states)))));
         return child;
     }

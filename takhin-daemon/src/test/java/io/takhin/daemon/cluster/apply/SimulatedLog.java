@@ -12,6 +12,7 @@ import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.RecordSlice;
 import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.daemon.storage.log.LeaderEpochs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -211,7 +212,15 @@ final class SimulatedLog implements ReplicaLog {
 
     @Override
     public OffsetAt offsetAt(OffsetQuery query) {
-        throw new UnsupportedOperationException();
+        var epochs = new LeaderEpochs(List.of());
+        for (var batch : file.batches()) {
+            epochs = epochs.plus(ByteBuffer.wrap(batch.bytes()));
+        }
+        return switch (query) {
+            case OffsetQuery.Latest _ -> new OffsetAt(file.end(), -1, epochs.at(file.end()));
+            case OffsetQuery.EndOfEpoch(var epoch) -> epochs.endOf(epoch, file.end());
+            default -> throw new UnsupportedOperationException();
+        };
     }
 
     @Override

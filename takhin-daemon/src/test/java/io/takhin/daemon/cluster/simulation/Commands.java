@@ -18,7 +18,6 @@ import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.ReplicaTarget;
 import io.takhin.daemon.core.metadata.RequestedMove;
-import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewPartitions;
@@ -54,9 +53,16 @@ final class Commands {
      */
     private final Map<String, ClusterRecover.PartitionEnd> promised = new TreeMap<>();
 
+    private List<SimulatedMachine> avoided = List.of();
+
     Commands(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.loop = cluster.loop();
+    }
+
+    /** Sets the machines to which no command goes. */
+    void avoid(List<SimulatedMachine> machines) {
+        avoided = machines;
     }
 
     Map<String, String> errors() {
@@ -66,7 +72,7 @@ final class Commands {
     /** Returns the reply, or empty if the command has failed. */
     private <T> Optional<T> run(String command, String arguments, Function<RaftBackend, T> request) {
         var line = (command + " " + arguments).strip();
-        var serving = cluster.machines(SimulatedMachine::isServing);
+        var serving = cluster.machines(machine -> machine.isServing() && !avoided.contains(machine));
         if (serving.isEmpty()) {
             return Optional.empty();
         }
@@ -113,13 +119,12 @@ final class Commands {
         run("topic delete", name, backend -> done(backend.delete(name, HOW)).name());
     }
 
-    void addPartition(TopicState topic) {
-        var wanted = new NewPartitions(topic.partitionCount() + 1, ReplicaAssignment.NONE);
+    void setPartitions(String topic, int total) {
+        var wanted = new NewPartitions(total, ReplicaAssignment.NONE);
         run(
                 "topic add-partitions",
-                topic.name(),
-                backend ->
-                        done(backend.addPartitions(topic.name(), wanted, HOW)).groups());
+                topic,
+                backend -> done(backend.addPartitions(topic, wanted, HOW)).groups());
     }
 
     void reassign(PartitionId partition, List<Integer> nodes) {

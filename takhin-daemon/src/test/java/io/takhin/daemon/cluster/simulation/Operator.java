@@ -187,7 +187,7 @@ final class Operator {
 
     /** Ends what operators have requested by hand, and waits for the moves. */
     private Optional<String> balance() {
-        if (DeletionPause.isIn(cluster.metadata())) {
+        if (DeletionPause.keepsCopies(cluster.metadata())) {
             commands.acknowledge();
         }
         var control = cluster.metadata().control();

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -233,8 +232,6 @@ class OutdatedMetadataTest {
     private void simulate(long seed, Consumer<SimulatedCluster> history) {
         var loop = new EventLoop(seed, false);
         var cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
-        var run = CompletableFuture.runAsync(() -> history.accept(cluster), cluster.outside()::start);
-        loop.runUntil(run::isDone);
-        run.join();
+        cluster.run(() -> history.accept(cluster));
     }
 }

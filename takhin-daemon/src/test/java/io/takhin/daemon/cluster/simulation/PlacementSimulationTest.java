@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Clusters of real backends on virtual time, with a simulated network, disks and Raft. {@link Scenario} describes what
- * happens to them; {@link Clients}, {@link Operator} and {@link HealthObserver} check one invariant each.
+ * happens to them; {@link Clients}, {@link Operator}, {@link HealthObserver} and {@link Readers} check one invariant
+ * each.
  *
  * <p>If the {@link Seeds} are a single one, the test prints what happens, with the logs of the nodes.
  */

@@ -36,6 +36,7 @@ final class Scenario {
     private final EventLoop loop;
     private final Random random;
     private final Clients clients;
+    private final Readers readers;
     private final HealthObserver observer;
     private final Commands commands;
     private final Operator operator;
@@ -59,6 +60,7 @@ final class Scenario {
         this.loop = cluster.loop();
         this.random = loop.random();
         this.clients = new Clients(cluster);
+        this.readers = new Readers(cluster);
         this.observer = new HealthObserver(cluster, clients);
         this.commands = new Commands(cluster);
         this.layout = loop.any(LAYOUTS);
@@ -126,6 +128,7 @@ final class Scenario {
     }
 
     private void incident() {
+        readers.read();
         observer.disturbed();
         var machine = loop.any(cluster.members());
         int what = random.nextInt(100);
@@ -312,7 +315,8 @@ final class Scenario {
         } else if (what < 16) {
             commands.deleteTopic(loop.any(known).name());
         } else if (what < 19) {
-            commands.addPartition(loop.any(known));
+            var topic = loop.any(known);
+            commands.setPartitions(topic.name(), topic.partitionCount() + 1);
         } else if (what < 26) {
             if (cluster.members().size() < NODES_MAX) {
                 operator.addNode();
@@ -393,5 +397,6 @@ final class Scenario {
                                     .ifPresent(file -> file.batches().removeIf(batch -> batch.base() == 0))));
         }
         clients.checkReplicas(acknowledged);
+        readers.check();
     }
 }

@@ -262,6 +262,13 @@ final class SimulatedCluster {
         }
     }
 
+    /** Runs a history on a thread of {@link #outside}, to its end. */
+    void run(Runnable history) {
+        var run = CompletableFuture.runAsync(history, outside::start);
+        loop.runUntil(run::isDone);
+        run.join();
+    }
+
     void count(String what) {
         counts.merge(what, 1, Integer::sum);
     }

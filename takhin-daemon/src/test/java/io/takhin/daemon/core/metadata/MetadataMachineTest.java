@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.FeatureLevel;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -322,5 +324,18 @@ class MetadataMachineTest {
             case 3 -> new AlterConfigs(id, Map.of("k" + random.nextInt(3), "v"), List.of("k3"));
             default -> new AllocateProducerIds(random.nextInt(4));
         };
+    }
+
+    @Test
+    void aRestoredClusterRecoversBeyondTheLeaderEpochsOfTheSavedOne() {
+        // Given
+        var recovered = after(after(WITH_ORDERS, MetadataIndex.restoredAfter(2_000_007)), MetadataIndex.beginEpoch(1));
+
+        // When
+        var added = after(recovered, new AddPartitions(ORDERS, 5)).generation(new PartitionId(ORDERS, 4));
+
+        // Then
+        assertEquals(Optional.of(3_000_000), added.recoveryAfter(2_050_000));
+        assertEquals(3_000_000, added.leaderEpoch(0));
     }
 }

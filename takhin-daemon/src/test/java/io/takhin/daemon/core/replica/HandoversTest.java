@@ -23,7 +23,7 @@ class HandoversTest {
     private static final int TARGET_TERM = 2;
 
     private static TopicState handedOver(int epochShift) {
-        return new HandoverStep(0, 1, List.of(PARTITION), epochShift).handedOver(TOPIC);
+        return new HandoverStep(0, 1, List.of(PARTITION), epochShift).handedOver(TOPIC, 0);
     }
 
     private static Optional<DataGroupImage> adopt(TopicState topic) {
