@@ -55,11 +55,12 @@ final class KafkaConfigTable {
                 segment.(bytes|ms|jitter.ms|index.bytes) internal.segment.bytes index.interval.bytes preallocate
                 compression.*.level file.delete.delay.ms flush.(messages|ms) min.cleanable.dirty.ratio
                 min.insync.replicas unclean.leader.election.enable errors.deadletterqueue.group.enable
-                local.retention.* remote.*
+                local.retention.*
                 """),
-            // The first name brokers of the source, old formats are converted, and the last is translated.
+            // The first name brokers of the source, old formats are converted, no storage is tiered here, and the last
+            // is translated.
             row(Rule.NONE, """
-                *.throttled.replicas message.format.version message.downconversion.enable
+                *.throttled.replicas message.format.version message.downconversion.enable remote.*
                 message.timestamp.difference.max.ms
                 """));
 

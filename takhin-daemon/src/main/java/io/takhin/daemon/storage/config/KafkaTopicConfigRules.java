@@ -185,7 +185,8 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
                     + ": Expected true or false");
         }
         try {
-            LogConfig.validate(Map.of(), configs, defaults.all, false);
+            // Without any default, Kafka would skip the rules for tiered storage.
+            LogConfig.validate(Map.of(), configs, defaults.all.isEmpty() ? configs : defaults.all, false);
             return configs.keySet().stream()
                     .filter(INTERNAL::contains)
                     .findFirst()

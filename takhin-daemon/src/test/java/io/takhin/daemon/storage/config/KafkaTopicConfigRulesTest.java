@@ -49,6 +49,7 @@ class KafkaTopicConfigRulesTest {
         assertTrue(rules.problem(outOfBounds).orElseThrow().contains("segment.bytes"));
         assertTrue(rules.problem(crossed).orElseThrow().contains("max.compaction.lag.ms"));
         assertTrue(rules.problem(tiered).orElseThrow().contains("Tiered"));
+        assertEquals(rules.problem(tiered), new KafkaTopicConfigRules(Map.of()).problem(tiered));
     }
 
     @Test
