@@ -98,7 +98,7 @@ public final class DaemonLog {
     }
 
     /** Ratis logs an error for each request to a replica that is starting or closing, which its sender just repeats. */
-    private static final class WithoutEarlyRequests extends Filter<ILoggingEvent> {
+    static final class WithoutEarlyRequests extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {
             var cause = event.getThrowableProxy();

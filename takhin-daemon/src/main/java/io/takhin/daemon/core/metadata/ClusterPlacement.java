@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param emptied ids of the nodes whose replicas move to other nodes
  * @param handoverStep the partitions that change their data group at this moment, null for none
  * @param requests see {@link #requested}; null for none
- * @param nextNumber the number of the next data group that is added; none is used twice
+ * @param nextNumber the number of the next data group that is added; no member has had a replica with it
  * @param dataGroups how many data groups with the default replication factor the operator has chosen. A cluster with
  *     more voters than that factor has at least one for each voter
  * @param transactionsRecoveredMs when a data group was last recovered, in ms since the epoch; null if never

@@ -2,6 +2,7 @@ package io.takhin.daemon.app.logging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -10,10 +11,15 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.layout.EchoLayout;
+import ch.qos.logback.core.spi.FilterReply;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.util.OpenCloseState;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
 
@@ -65,5 +71,22 @@ class DaemonLogTest {
         assertEquals("<3>[ERROR] one\n<3>two\n", text);
         assertFalse(JournalEncoder.receivesStandardError(Map.of("JOURNAL_STREAM", "1:2")));
         assertFalse(JournalEncoder.receivesStandardError(Map.of()));
+    }
+
+    @Test
+    void dropsOnlyTheErrorsOfRequestsToAReplicaThatStartsOrCloses() {
+        // Given
+        var state = new OpenCloseState("log");
+        var closed = assertThrows(RuntimeException.class, state::assertOpen);
+        var logger = new LoggerContext().getLogger("org.apache.ratis.server.RaftServer$Division");
+
+        // When
+        var replies = Stream.of(closed, new ServerNotReadyException("starting"), new IOException("no room"))
+                .map(cause ->
+                        new LoggingEvent("caller", logger, Level.ERROR, "{}: Failed appendEntries* {}", cause, null))
+                .map(new DaemonLog.WithoutEarlyRequests()::decide);
+
+        // Then
+        assertEquals(List.of(FilterReply.DENY, FilterReply.DENY, FilterReply.NEUTRAL), replies.toList());
     }
 }
