@@ -41,9 +41,7 @@ class RepeatedRecoveriesTest {
     void readersContinueAfterTheLastRecordThatIsLeft() {
         Seeds.byDefault(1, 3).forEach(seed -> {
             cluster = new SimulatedCluster(
-                    new EventLoop(seed, Boolean.getBoolean("takhin.verbose")),
-                    directory.resolve("seed-" + seed),
-                    PlantedBug.NONE);
+                    new EventLoop(seed, false), directory.resolve("seed-" + seed), PlantedBug.NONE);
             random = cluster.loop().random();
             commands = new Commands(cluster);
             clients = new Clients(cluster);

@@ -32,6 +32,8 @@ final class SimulatedProcess implements NodeTime, NodeThreads {
     private boolean ended;
     private boolean timerStopped;
 
+    private boolean readsHang;
+
     SimulatedProcess(EventLoop loop, String name) {
         this.loop = loop;
         this.name = name;
@@ -146,7 +148,12 @@ final class SimulatedProcess implements NodeTime, NodeThreads {
 
     @Override
     public Executor reads() {
-        return threads;
+        return readsHang ? _ -> {} : threads;
+    }
+
+    /** Lets the pool for reads from the disk run nothing any more. */
+    void hangReads() {
+        readsHang = true;
     }
 
     @Override
