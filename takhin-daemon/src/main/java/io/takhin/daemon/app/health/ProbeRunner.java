@@ -96,7 +96,7 @@ public final class ProbeRunner implements AutoCloseable {
         } catch (ProbeException e) {
             after = before.failed(e, startNanos, nanoTime.getAsLong());
         } catch (RuntimeException e) {
-            var failure = ProbeException.suspected("the check " + check.name() + " failed: " + e, e);
+            var failure = ProbeException.suspected("the " + check.name() + " check failed: " + e, e);
             after = before.failed(failure, startNanos, nanoTime.getAsLong());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -132,7 +132,7 @@ public final class ProbeRunner implements AutoCloseable {
                 && run.check.equals(check)
                 && nanoTime.getAsLong() - run.startNanos > blocked.after().toNanos()) {
             return Optional.of(blocked.problem()
-                    .reason("the check " + check.name() + " has been blocked for more than "
+                    .reason("the " + check.name() + " check has been blocked for more than "
                             + blocked.after().toSeconds() + "s"));
         }
         return Optional.ofNullable(states.get(check.name()))

@@ -115,7 +115,7 @@ class ProbeRunnerTest {
         runFor(1);
 
         // Then
-        assertTrue(seen.getFirst().message().contains("write has been blocked"), seen::toString);
+        assertTrue(seen.getFirst().message().contains("write check has been blocked"), seen::toString);
     }
 
     @Test
@@ -133,7 +133,7 @@ class ProbeRunnerTest {
         runFor(1);
 
         // Then
-        assertEquals(List.of(Problem.STORAGE_STALLED.reason("the check disk has been blocked for more than 2s")), seen);
+        assertEquals(List.of(Problem.STORAGE_STALLED.reason("the disk check has been blocked for more than 2s")), seen);
     }
 
     @Test
