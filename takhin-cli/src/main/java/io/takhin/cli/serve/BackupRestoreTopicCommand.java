@@ -20,6 +20,7 @@ import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.backup.BackupInput;
+import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
 
 /** {@code backup restore-topic}: copies a topic from a backup to a running cluster. */
 public record BackupRestoreTopicCommand(Clients clients) implements Command {
+
+    /** The default of topics.replicationFactor. */
+    private static final int USUAL_REPLICAS = 3;
 
     /** Retention could delete old records at once. */
     private static final Map<String, String> KEPT = Map.of("retention.ms", "-1", "retention.bytes", "-1");
@@ -123,11 +127,7 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             var name = invocation.get(AS).orElse(saved.name());
             var kept = new HashMap<>(TopicRestorePoint.configs(point, saved));
             kept.putAll(KEPT);
-            if (point.metadata().topic(TopicNames.SHARE_GROUP_STATE).isPresent()) {
-                source.warn("share groups don't get their positions back, and would skip all restored records; before"
-                        + " their members start, run: takhin group seek GROUP --share --to start --topic "
-                        + name);
-            }
+            warnOfOmissions(source, point, saved, name);
             var exact = Optional.of(new OffsetRestore(invocation, client, point, saved, name))
                     .filter(_ -> keepsOffsets(invocation, client));
             var anew = new NewOffsetsRestore(invocation, client, name, saved.partitions(), kept);
@@ -173,6 +173,18 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             invocation.print(
                     VIEW,
                     new Result(invocation.get(DRY_RUN), name, point.key().timeMs(), records, read.bytes, missing));
+        }
+    }
+
+    private static void warnOfOmissions(BackupSource source, RestorePoint point, TopicDefinition saved, String name) {
+        if (point.metadata().topic(TopicNames.SHARE_GROUP_STATE).isPresent()) {
+            source.warn("share groups don't get their positions back, and would skip all restored records; before"
+                    + " their members start, run: takhin group seek GROUP --share --to start --topic " + name);
+        }
+        if (saved.replicationFactor() > USUAL_REPLICAS) {
+            source.warn(
+                    "the topic gets the default replication factor; for the one that it had, run: takhin topic alter "
+                            + name + " -r " + saved.replicationFactor());
         }
     }
 
