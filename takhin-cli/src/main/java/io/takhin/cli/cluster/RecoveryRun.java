@@ -87,6 +87,7 @@ final class RecoveryRun {
             var damaged = reply.plan().metadata() == null ? examine(reply.damaged()) : announce(reply.damaged());
             if (reply.state() == ClusterRecover.State.RECOVERED && damaged.isEmpty()) {
                 requireNoDamageLeft();
+                continued |= reply.unacknowledged();
                 return result(reply.deletionPaused());
             }
             changed = true;
@@ -317,7 +318,7 @@ final class RecoveryRun {
         if (!dryRun && (shown.loses() || resumed)) {
             next.add("restart the clients: consumers may have read offsets that are now written again. Their groups"
                 + " continue with the first new record at the latest, but one whose commits are all lost starts anew:"
-                + " check takhin group lag first, and use takhin group seek");
+                + " first check takhin group lag GROUP for each, and use takhin group seek");
         }
         if (!dryRun && (resumed || shown.groups().stream().anyMatch(group -> group.node() != null))) {
             next.add("check the surviving records, which the recovery has not read: takhin cluster verify"

@@ -34,7 +34,8 @@ class RecoverCommandTest {
     private final CliRun cli = new CliRun(node);
 
     private static Reply reply(State state, Change change, Plan plan) {
-        return new Reply(state, change, state == State.RUNNING ? "replacing data-0" : "", plan, List.of(), false);
+        return new Reply(
+                state, change, state == State.RUNNING ? "replacing data-0" : "", plan, List.of(), false, false);
     }
 
     private static Plan plan(String source, String... lost) {
@@ -140,8 +141,8 @@ class RecoverCommandTest {
         // Given
         var damaged = List.of(new ClusterRecover.Partition("orders", 0));
         answer(
-                new Reply(State.PLANNED, Change.UNCHANGED, "", plan("1", "3"), damaged, false),
-                new Reply(State.RECOVERED, Change.UNCHANGED, "", Plan.NONE, damaged, false));
+                new Reply(State.PLANNED, Change.UNCHANGED, "", plan("1", "3"), damaged, false, false),
+                new Reply(State.RECOVERED, Change.UNCHANGED, "", Plan.NONE, damaged, false, false));
         if (examined) {
             var loss = new ClusterRecoverPartition.Loss(1, List.of(), 0, 0, 0);
             node.answer(
@@ -171,6 +172,7 @@ class RecoverCommandTest {
                         "",
                         plan,
                         List.of(new ClusterRecover.Partition("orders", 0)),
+                        false,
                         false),
                 new Reply(
                         State.RECOVERED,
@@ -178,6 +180,7 @@ class RecoverCommandTest {
                         "",
                         Plan.NONE,
                         List.of(new ClusterRecover.Partition("orders", partition)),
+                        true,
                         true),
                 RECOVERED);
         var loss = new ClusterRecoverPartition.Loss(1, List.of(), 0, 0, 0);
@@ -207,5 +210,18 @@ class RecoverCommandTest {
         // Then
         assertEquals(ExitCode.OK, code);
         assertTrue(cli.out().matches("(?s)recovered\n.*cluster verify.*add-voter.*"), cli::out);
+    }
+
+    @Test
+    void repeatsTheNextStepsUntilTheRecoveryIsAcknowledged() {
+        // Given
+        answer(new Reply(State.RECOVERED, Change.UNCHANGED, "", Plan.NONE, List.of(), false, true));
+
+        // When
+        cli.run("recover");
+
+        // Then
+        assertTrue(
+                cli.out().matches("(?s)unchanged: already recovered.*restart the clients.*--acknowledge.*"), cli::out);
     }
 }

@@ -10,13 +10,13 @@ import io.takhin.cli.fake.TerminalWindow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code takhin recover} says to scripts and on a terminal, after two of three nodes are lost. */
+/** What {@code takhin recover} says to scripts and on a terminal, after the majority of the nodes is lost. */
 @Tag("long")
 class RecoverIT {
 
@@ -25,8 +25,7 @@ class RecoverIT {
 
     private final Daemons daemons = new Daemons();
 
-    @BeforeEach
-    void loseTwoNodes() throws IOException {
+    private void loseTwoNodes() throws IOException {
         daemons.startVoters(directory, 1, 2, 3);
         run("topic", "create", "orders", "-p", "1");
         assertEquals(ExitCode.OK, daemons.cli(1).in("a\nb\n").run("produce", "orders"));
@@ -43,6 +42,9 @@ class RecoverIT {
 
     @Test
     void givesUpOnlyTheNodesThatWereNamedAndThenAsksOnATerminal() throws IOException, InterruptedException {
+        // Given
+        loseTwoNodes();
+
         // When
         var plan = run("recover", "--dry-run");
         var unnamed = daemons.cli(1);
@@ -73,6 +75,36 @@ class RecoverIT {
         var producer = daemons.cli(1).in("c\n");
         assertEquals(ExitCode.OK, producer.run("produce", "orders", "--timeout", "1m"), producer::err);
         assertEquals("a\nb\nc\n", run("consume", "orders", "--from", "start", "--to", "end"));
+    }
+
+    @Test
+    @Tag("soak")
+    void twoOfFiveNodesContinueByWhatTheCommandsPrint() throws IOException {
+        // Given
+        daemons.startVoters(directory, 1, 2, 3, 4, 5);
+        run("topic", "create", "orders", "-p", "1", "-r", "5", "--timeout", "1m");
+        assertEquals(ExitCode.OK, daemons.cli(1).in("a\nb\n").run("produce", "orders", "--timeout", "1m"));
+        run("wait", "in-sync", "--timeout", "1m");
+        List.of(3, 4, 5).forEach(daemons::kill);
+
+        // When
+        var refused = daemons.cli(1);
+        assertEquals(ExitCode.REFUSED, refused.run("recover"));
+        var report = run("recover", "--lost", printed("--lost ([0-9,]*[0-9])", refused.err()));
+        var health = daemons.cli(1);
+        health.run((printed("takhin (health --acknowledge)", report) + " --yes").split(" "));
+
+        // Then
+        assertTrue(health.out().contains("2 of 2 alive"), health::out);
+        assertEquals("unchanged: found nothing to recover\n", run("recover"));
+        assertEquals(ExitCode.OK, daemons.cli(2).in("c\n").run("produce", "orders", "--timeout", "1m"));
+        assertEquals("a\nb\nc\n", run("consume", "orders", "--from", "start", "--to", "end"));
+    }
+
+    private static String printed(String pattern, String text) {
+        var found = Pattern.compile(pattern).matcher(text);
+        assertTrue(found.find(), text);
+        return found.group(1);
     }
 
     private String run(String... words) {

@@ -135,7 +135,13 @@ public record OneNodeAdmin(
     @Override
     public ClusterRecover.Reply recover(ClusterRecover.Request request, Duration timeout) {
         return new ClusterRecover.Reply(
-                ClusterRecover.State.RECOVERED, Change.UNCHANGED, "", ClusterRecover.Plan.NONE, damaged.get(), false);
+                ClusterRecover.State.RECOVERED,
+                Change.UNCHANGED,
+                "",
+                ClusterRecover.Plan.NONE,
+                damaged.get(),
+                false,
+                false);
     }
 
     @Override

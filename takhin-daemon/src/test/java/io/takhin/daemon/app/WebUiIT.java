@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.member.LeaderShow;
@@ -304,7 +305,8 @@ class WebUiIT {
             its.await("document.querySelector('#state').innerText" + since);
             its.await("document.querySelector('#state a[href=\"http://" + cluster.admin(other) + "/\"]')");
             others.await(row + since);
-            others.await("document.querySelector('[data-test=reason]')");
+            others.await("document.querySelector('[data-test=reason][data-key=" + Problem.NODE_DOWN.code()
+                    + "] .dim').innerText === " + quoted(Problem.NODE_DOWN.nextStep()));
             others.evaluate("location.hash = '#/topics'");
             others.await("document.querySelector('tr[data-key=orders] .problem').innerText === '0 of 3'");
             others.evaluate("location.hash = '#/'");

@@ -43,7 +43,10 @@ public final class ClusterRecover {
             List<Partition> damaged,
 
             @Doc("Whether retention and compaction pause until health.acknowledge.")
-            boolean deletionPaused) {}
+            boolean deletionPaused,
+
+            @Doc("Whether any recovery has yet to be acknowledged.")
+            boolean unacknowledged) {}
 
     @Doc("What a recovery gives up.")
     public record Plan(

@@ -299,14 +299,22 @@ public record ClusterRecovery(
                 .map(replica -> new ClusterRecover.Partition(
                         replica.topic(), replica.id().partition()))
                 .toList();
-        return new Reply(state, Change.UNCHANGED, "", plan, damaged, DeletionPause.isIn(groups.image()));
+        var image = groups.image();
+        return new Reply(
+                state,
+                Change.UNCHANGED,
+                "",
+                plan,
+                damaged,
+                DeletionPause.isIn(image),
+                DeletionPause.keepsCopies(image));
     }
 
     private static Reply running(String step) {
-        return new Reply(State.RUNNING, Change.UNCHANGED, step, Plan.NONE, List.of(), false);
+        return new Reply(State.RUNNING, Change.UNCHANGED, step, Plan.NONE, List.of(), false, false);
     }
 
     private static Reply taken(String step) {
-        return new Reply(State.RUNNING, Change.CHANGED, step, Plan.NONE, List.of(), false);
+        return new Reply(State.RUNNING, Change.CHANGED, step, Plan.NONE, List.of(), false, false);
     }
 }

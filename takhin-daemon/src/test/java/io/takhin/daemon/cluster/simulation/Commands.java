@@ -247,7 +247,13 @@ final class Commands {
         }
         cluster.outside().pass(Duration.ofMillis(250));
         return new ClusterRecover.Reply(
-                ClusterRecover.State.RUNNING, Change.UNCHANGED, failure, ClusterRecover.Plan.NONE, List.of(), false);
+                ClusterRecover.State.RUNNING,
+                Change.UNCHANGED,
+                failure,
+                ClusterRecover.Plan.NONE,
+                List.of(),
+                false,
+                false);
     }
 
     /** Ends the pause of deletions after a recovery. */
