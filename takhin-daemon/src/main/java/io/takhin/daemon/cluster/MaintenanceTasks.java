@@ -116,8 +116,9 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 Duration.ofSeconds(1),
                 "take snapshots of partitions that were handed over",
                 () -> groups.data().stream()
-                        .filter(group ->
-                                group.machine().isComplete() && !group.machine().isDurable())
+                        .filter(group -> group.machine().isComplete()
+                                && (!group.machine().isDurable()
+                                        || group.machine().hasUnsavedHandover()))
                         .forEach(group -> group.states().snapshot()));
         scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
         scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);

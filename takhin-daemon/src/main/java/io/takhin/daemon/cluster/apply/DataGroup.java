@@ -89,6 +89,23 @@ public final class DataGroup implements ClusterMachine {
         return image == snapshotted;
     }
 
+    /**
+     * Whether the newest snapshot still needs the log of a partition that was handed over since. That log can move to
+     * other nodes, and a restart would take its absence for damage. Thread-safe.
+     */
+    public boolean hasUnsavedHandover() {
+        var saved = snapshotted;
+        var now = image;
+        return !now.hasTopicsOf(saved)
+                && saved.topics().stream()
+                        .map(DataGroupImage.Placed::topic)
+                        .filter(topic -> now.topic(topic.id())
+                                .filter(later -> !later.topic().equals(topic))
+                                .isPresent())
+                        .flatMap(saved::partitionsOf)
+                        .anyMatch(id -> !now.has(id) && !saved.partition(id).released());
+    }
+
     /** What this replica copies from other nodes. */
     public ReplicaCopies copies() {
         return copies;

@@ -1036,6 +1036,26 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    void aReplicaThatHasMissedTheSnapshotOfAHandoverTakesOneSoThatItsStartNeedsNoMovedLog() throws IOException {
+        // Given
+        var node = node("a");
+        node.append(BROKEN, Records.batch("one"));
+        node.writeSnapshot();
+        var topic = new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(TOPIC, 0);
+        node.apply(DataGroup.toBytes(new DataCommand.Release(List.of(BROKEN))));
+        node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(topic, 8)));
+        assertTrue(node.group.hasUnsavedHandover());
+
+        // When
+        node.writeSnapshot();
+        node.replicas.remove(topic, List.of(BROKEN));
+
+        // Then
+        assertFalse(node.group.hasUnsavedHandover());
+        assertTrue(restart(node, () -> {}).replicas.noneOffline());
+    }
+
+    @Test
     void theOnlyReplicaServesItsIntactRecordsButIsNotCopied() throws IOException {
         // Given
         var node = filled("a", TOPIC);
