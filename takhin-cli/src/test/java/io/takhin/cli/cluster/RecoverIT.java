@@ -78,7 +78,6 @@ class RecoverIT {
     }
 
     @Test
-    @Tag("soak")
     void twoOfFiveNodesContinueByWhatTheCommandsPrint() throws IOException {
         // Given
         daemons.startVoters(directory, 1, 2, 3, 4, 5);
