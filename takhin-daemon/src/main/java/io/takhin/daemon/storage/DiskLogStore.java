@@ -36,6 +36,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -278,6 +279,18 @@ public final class DiskLogStore implements ReplicaStore {
                                 "no data group on this node has their topic; to keep them, move them out of the data"
                                         + " directory");
             }
+        }
+    }
+
+    @Override
+    public Set<PartitionId> stored(TopicState topic) throws IOException {
+        try (var entries = Files.list(parts.directory(topic))) {
+            var found = entries.collect(Collectors.toSet());
+            return topic.partitions()
+                    .filter(id -> found.contains(parts.files(topic, id).directory()))
+                    .collect(Collectors.toSet());
+        } catch (NoSuchFileException e) {
+            return Set.of();
         }
     }
 

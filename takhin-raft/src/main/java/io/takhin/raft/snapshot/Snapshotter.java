@@ -44,6 +44,9 @@ public final class Snapshotter {
     private volatile Pin pin = Pin.NONE;
     private volatile String problem = "";
 
+    /** Guarded by {@code this}. */
+    private boolean ended;
+
     private record Pin(long index, long sinceNanos, long untilNanos) {
         static final Pin NONE = new Pin(-1, 0, 0);
 
@@ -112,7 +115,12 @@ public final class Snapshotter {
      * Blocks.
      */
     public synchronized Optional<Path> repair() throws IOException {
-        return newest.isPresent() ? store.repair(newest.get()) : Optional.empty();
+        return newest.isPresent() && !ended ? store.repair(newest.get()) : Optional.empty();
+    }
+
+    /** Writes no file after the return, so that the replica can be deleted, and a later one finds nothing of it. */
+    public synchronized void end() {
+        ended = true;
     }
 
     /** Suspends snapshots for this reason. */
@@ -183,13 +191,16 @@ public final class Snapshotter {
         }
     }
 
-    /** Writes on the calling thread. The snapshot is durable on return. Does nothing if there is a newer one. */
+    /**
+     * Writes on the calling thread. The snapshot is durable on return. Does nothing if there is a newer one, or after
+     * {@link #end}.
+     */
     public void writeNow(LogPosition at, RaftGroupMachine.Captured captured) throws IOException {
         captured.flush();
         var snapshot = new Snapshot(
                 at, terms.stream().filter(first -> first.index() <= at.index()).toList(), captured.body());
         synchronized (this) {
-            if (newest.filter(other -> other.at().index() > at.index()).isPresent()) {
+            if (ended || newest.filter(other -> other.at().index() > at.index()).isPresent()) {
                 return;
             }
             store.write(snapshot);

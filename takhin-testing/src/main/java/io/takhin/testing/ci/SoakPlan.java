@@ -35,6 +35,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("PlacementSimulationTest#clustersLoseNothing*", "seeds=20"),
             simulation("OutdatedMetadataTest#allPartitions*", "seeds=5"),
             simulation("RepeatedRecoveriesTest", "seeds=10"),
+            simulation("LaggingHandoversTest", "seeds=10"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),
             daemon("GrowAndShrinkIT", "restarts=true"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),

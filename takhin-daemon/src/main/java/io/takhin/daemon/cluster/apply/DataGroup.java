@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,8 +91,8 @@ public final class DataGroup implements ClusterMachine {
     }
 
     /**
-     * Whether the newest snapshot still needs the log of a partition that was handed over since. That log can move to
-     * other nodes, and a restart would take its absence for damage. Thread-safe.
+     * Whether the newest snapshot still needs the log of a partition that was handed over since. That log can't be
+     * deleted until the next one. Thread-safe.
      */
     public boolean hasUnsavedHandover() {
         var saved = snapshotted;
@@ -104,6 +105,15 @@ public final class DataGroup implements ClusterMachine {
                                 .isPresent())
                         .flatMap(saved::partitionsOf)
                         .anyMatch(id -> !now.has(id) && !saved.partition(id).released());
+    }
+
+    /**
+     * Whether a start may expect a partition's log for this replica, and would take its absence for damage.
+     * Thread-safe.
+     */
+    public boolean needsLog(PartitionId id) {
+        return Stream.of(image, snapshotted)
+                .anyMatch(state -> state.has(id) && !state.partition(id).released());
     }
 
     /** What this replica copies from other nodes. */
@@ -294,11 +304,12 @@ public final class DataGroup implements ClusterMachine {
         // Includes those that a newer group has taken over: a restart may restore their logs from this snapshot.
         var incomplete = (replicas.noneOffline() ? Stream.<PartitionId>empty() : taken.partitions())
                 .filter(id -> replicas.isOffline(id) && !taken.partition(id).released())
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
         long adopted = incomplete.isEmpty() ? adoptions.get() : 0;
         return new Captured() {
             @Override
             public void flush() throws IOException {
+                replicas.behind(taken).forEach(incomplete::add);
                 replicas.store()
                         .flush(replicas.store().openPartitions().stream()
                                 .filter(id -> taken.has(id) && !incomplete.contains(id))

@@ -168,14 +168,17 @@ final class ReplicaRecovery {
         }
     }
 
-    /** Puts logs that have caught up with the group back online. */
+    /**
+     * Puts logs that have caught up with the group back online. One that was taken over meanwhile is left to its new
+     * group, whose records it lacks.
+     */
     private void release() {
         logs.keySet().removeIf(partition -> {
             var now = newest.get();
             boolean same = now.has(partition) == image.has(partition)
                     && now.partition(partition).equals(image.partition(partition));
             if (same) {
-                repairs.apply(partition).finish();
+                replicas.unlessTakenOver(now, partition, repairs.apply(partition)::finish);
             }
             return same;
         });

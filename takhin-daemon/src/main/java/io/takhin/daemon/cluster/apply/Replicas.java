@@ -137,6 +137,28 @@ public final class Replicas {
         return owner == null || !owner.isAfter(Claim.of(group, partition));
     }
 
+    /**
+     * The partitions of a lagging data group whose logs a later one has taken over, and has not filled that far yet.
+     */
+    Stream<PartitionId> behind(DataGroupImage group) {
+        return owners.keySet().stream()
+                .filter(id -> group.has(id)
+                        && !holds(group, id)
+                        && !group.partition(id).released())
+                .filter(id -> online(id).map(ReplicaLog::endOffset).orElse(0L)
+                        < group.partition(id).endOffset());
+    }
+
+    /** Runs a step unless another data group has taken over a partition; none does that before the step ends. */
+    void unlessTakenOver(DataGroupImage group, PartitionId partition, Runnable step) {
+        owners.compute(partition, (_, owner) -> {
+            if (owner == null || (group.has(partition) ? holds(group, partition) : owner.group == group.group())) {
+                step.run();
+            }
+            return owner;
+        });
+    }
+
     /** Whether a data group writes a partition's log, given its image, in which it may have released the partition. */
     boolean owns(DataGroupImage group, PartitionId partition) {
         return !group.partition(partition).released() && holds(group, partition);
@@ -264,8 +286,8 @@ public final class Replicas {
     /**
      * Deletes the logs of a data group that this node leaves. Nothing applies its entries any more.
      *
-     * @param needed whether another data group on this node needs the log of a partition, although it has not taken it
-     *     over yet
+     * @param needed whether another data group on this node needs the log of a partition that it has not taken over
+     *     yet, or has handed over after its newest snapshot
      */
     public synchronized void leave(DataGroupImage group, Predicate<PartitionId> needed) throws IOException {
         delete(group.group(), deletable(group.group()));

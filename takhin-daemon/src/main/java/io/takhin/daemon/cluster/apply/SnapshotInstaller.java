@@ -1,12 +1,14 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +45,16 @@ final class SnapshotInstaller {
 
         replicas.take(
                 target, target.partitions().filter(id -> !target.partition(id).released()));
+        var continued = target.partitions()
+                .filter(id -> !known.has(id) && continuesLog(target, id))
+                .collect(Collectors.toSet());
         replace(target);
         var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
         // An earlier process may have left records of a partition that is new to this replica. Its log was not
         // recovered, so it is emptied.
-        own.stream().filter(id -> !known.has(id)).forEach(id -> replicas.run(id, log -> log.revertTo(0)));
+        own.stream()
+                .filter(id -> !known.has(id) && !continued.contains(id))
+                .forEach(id -> replicas.run(id, log -> log.revertTo(0)));
 
         for (var id : own) {
             copy(id, target, leader);
@@ -55,6 +62,19 @@ final class SnapshotInstaller {
         publish.accept(target);
         beforeInstall = null;
         target.partitions().forEach(signals::fire);
+    }
+
+    /**
+     * Whether an earlier data group has opened a partition's log on this node, whose snapshot may still name its
+     * records. They are those of the leader, unless a recovery may have used their offsets again.
+     */
+    private boolean continuesLog(DataGroupImage target, PartitionId id) {
+        var generation = target.generation(id);
+        return generation.number() > 0
+                && generation.recoveries().isEmpty()
+                && !MetadataIndex.isAfterRecovery(
+                        target.topic(id.topicId()).orElseThrow().metadataIndex())
+                && replicas.online(id).isPresent();
     }
 
     /** Drops topics that are not in another image, and opens those that are. */
@@ -75,7 +95,8 @@ final class SnapshotInstaller {
     }
 
     private void copy(PartitionId id, DataGroupImage target, RaftGroupMachine.Source leader) throws IOException {
-        if (replicas.isOffline(id)) {
+        // A later data group may have taken it over while the other partitions were copied.
+        if (replicas.isOffline(id) || !replicas.owns(target, id)) {
             return;
         }
         try {

@@ -270,4 +270,9 @@ public final class RaftGroups {
         metadata.maintenance().failExpired();
         data.values().forEach(DataGroupMember::failExpired);
     }
+
+    /** Whether any replica on this node {@linkplain DataGroup#needsLog needs a partition's log}. */
+    public boolean needsLog(PartitionId id) {
+        return data.values().stream().anyMatch(group -> group.machine().needsLog(id));
+    }
 }

@@ -35,11 +35,11 @@ public final class LeftoverLogs {
         suspects = metadata.topics().stream()
                 .filter(_ -> !metadata.control().placement().isSplitting())
                 .flatMap(TopicState::partitions)
-                .filter(hasLog)
                 .filter(id -> moves.placement(id)
                         .filter(group -> !group.has(node) && !hosted.contains(group.group()))
                         .isPresent())
                 .filter(id -> groups.stream().noneMatch(group -> group.has(id)))
+                .filter(hasLog)
                 .collect(Collectors.toSet());
         return suspects.stream().filter(before::contains).toList();
     }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.placement;
 
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -17,8 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +33,6 @@ public final class ReplicaHosting {
 
     /** How long a leader may still add a replica after its placement was cancelled. */
     private static final long CANCEL_NANOS = 5_000_000_000L;
-
-    /** How often the logs are searched for {@link LeftoverLogs}. */
-    private static final long SEARCH_NANOS = 20_000_000_000L;
 
     private final RaftGroups groups;
     private final RaftGroupReplicas replicas;
@@ -55,8 +53,7 @@ public final class ReplicaHosting {
     /** The last failure of each group, which is logged only once. */
     private final Map<Integer, String> failures = new HashMap<>();
 
-    private final LeftoverLogs leftovers = new LeftoverLogs();
-    private @Nullable Long searchedNanos;
+    private final LeftoverRemoval leftovers;
 
     /** What the node has carried out, see {@link #placed}. */
     private volatile Map<String, Long> placed = Map.of();
@@ -75,6 +72,7 @@ public final class ReplicaHosting {
         this.directories = directories;
         this.hosted = hosted;
         this.locations = locations;
+        this.leftovers = new LeftoverRemoval(groups, node.nodeId());
     }
 
     /**
@@ -111,36 +109,11 @@ public final class ReplicaHosting {
             }
         }
         placed = Map.copyOf(done);
-        deleteLeftovers();
+        leftovers.run();
         groups.replicas()
                 .offline()
                 .retain(id -> groups.data().stream()
                         .anyMatch(group -> group.machine().image().has(id)));
-    }
-
-    private void deleteLeftovers() {
-        long now = groups.time().nanoTime();
-        if (searchedNanos != null && now - searchedNanos < SEARCH_NANOS) {
-            return;
-        }
-        searchedNanos = now;
-        var metadata = groups.image();
-        var images =
-                groups.data().stream().map(group -> group.machine().image()).toList();
-        var store = groups.replicas().store();
-        for (var id : leftovers.find(
-                metadata, node.nodeId(), images, id -> store.replica(id).isPresent())) {
-            var topic = metadata.topic(id.topicId()).orElseThrow();
-            try (var _ = groups.replicas().keepForgotten(topic)) {
-                groups.replicas().remove(topic, List.of(id));
-            } catch (IOException e) {
-                LOG.atWarn()
-                        .addKeyValue("topic", topic.name())
-                        .addKeyValue("partition", id.partition())
-                        .setCause(e)
-                        .log("Could not delete the log of a partition that has moved to other nodes");
-            }
-        }
     }
 
     /** The placements of all data groups in use, and of the retired ones that still have a replica here. */
@@ -226,18 +199,23 @@ public final class ReplicaHosting {
                                 .isPresent());
     }
 
-    /** A data group that was replaced continues from one survivor, which may lack records that this replica has. */
+    /**
+     * A data group that was replaced continues from one survivor, which may lack records that this replica has. Any
+     * other leaves the logs that a lagging replica still needs to {@link LeftoverRemoval}.
+     */
     private void leave(DataGroupMember member, DataGroupPlacement placement) throws IOException {
         if (placement.isRetired() || placement.isGivenUp()) {
             try (var _ = groups.replicas().store().keepRemoved()) {
-                leave(member);
+                delete(member, _ -> false);
             }
         } else {
-            leave(member);
+            delete(
+                    member,
+                    id -> groups.needsLog(id) && groups.replicas().online(id).isPresent());
         }
     }
 
-    private void leave(DataGroupMember member) throws IOException {
+    private void delete(DataGroupMember member, Predicate<PartitionId> keepsLog) throws IOException {
         if (!member.machine().copies().end()) {
             // The next run finds that the copy has ended.
             return;
@@ -250,11 +228,16 @@ public final class ReplicaHosting {
         groups.remove(number);
         member.proposer().close();
         node.remove(member.id());
+        member.snapshotter().end();
         // After a cancelled handover, the log that this group has taken over may be the last copy of the records.
         groups.replicas()
                 .leave(
                         member.machine().image(),
-                        id -> groups.image().groupOf(id).flatMap(groups::data).isPresent());
+                        id -> keepsLog.test(id)
+                                || groups.image()
+                                        .groupOf(id)
+                                        .flatMap(groups::data)
+                                        .isPresent());
         directories.delete(number);
         LOG.atInfo().addKeyValue("group", member.name()).log("This node has removed its replica of a data group");
     }

@@ -25,6 +25,11 @@ public final class MetadataIndex {
         return ((long) get(image, EPOCH) << LOG_INDEX_BITS) + logIndex;
     }
 
+    /** Whether the metadata had been recovered before an index. */
+    public static boolean isAfterRecovery(long index) {
+        return index >> LOG_INDEX_BITS > 0;
+    }
+
     /**
      * The command with which a restored cluster continues the {@link #range} of the saved one, given its highest leader
      * epoch.

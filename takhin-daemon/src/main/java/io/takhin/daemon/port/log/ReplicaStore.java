@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,6 +36,9 @@ public interface ReplicaStore extends LogStore {
      */
     Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) throws IOException;
+
+    /** The partitions of a topic that have files, even if no log was opened for them. */
+    Set<PartitionId> stored(TopicState topic) throws IOException;
 
     /** Moves away logs on disk whose topic is not one of these. */
     void removeStrays(Collection<TopicId> known) throws IOException;

@@ -1024,13 +1024,56 @@ class ReplicaRecoveryTest {
         assertTrue(child.adoptedIndex() >= 0);
     }
 
-    /** A new group on a node, which has taken over one partition. */
+    @Test
+    void aRepairDoesNotPutALogOnlineThatWasTakenOverMeanwhile() throws IOException {
+        // Given a repair that has begun, and a record of the next group that the offline log has missed
+        var node = node("a");
+        node.append(BROKEN, Records.batch("one"));
+        node.replicas.offline().fail(BROKEN, new IOException("input/output error"));
+        var repair = new ReplicaRepair(BROKEN, node.group::image, node.replicas, node.group.copies(), faults);
+        var item = new AppendEntry.Item(BROKEN, AppendOrigin.CLIENT, Records.batch("two"));
+        takeOver(node).apply(3, 1, new AppendEntry(1000, List.of(item)).toBytes());
+
+        // When
+        new ReplicaRecovery(node.group::image, node.replicas, node, _ -> repair).run(List.of(BROKEN));
+
+        // Then
+        assertEquals(Optional.empty(), node.replicas.online(BROKEN));
+    }
+
+    @Test
+    void anInstallationDoesNotTruncateALogThatWasTakenOverMeanwhile() throws IOException {
+        // Given
+        var node = node("a");
+        var peer = node("b");
+        var last = TOPIC.partition(1);
+        peer.append(TOPIC.partition(0), Records.batch("one"));
+        peer.writeSnapshot();
+        var item = new AppendEntry.Item(last, AppendOrigin.CLIENT, Records.batch("two"));
+
+        // When the next group takes over one partition while another one is copied
+        node.group.install(3, peer.snapshot.orElseThrow().body(), query -> {
+            if (node.end(last) == 0) {
+                takeOver(node, last).apply(3, 1, new AppendEntry(1000, List.of(item)).toBytes());
+            }
+            return peer.group.answer(ByteBuffer.wrap(query));
+        });
+
+        // Then
+        assertEquals(1, node.end(last));
+    }
+
     private DataGroup takeOver(Node node) {
+        return takeOver(node, BROKEN);
+    }
+
+    /** A new group on a node, which has taken over one partition. */
+    private DataGroup takeOver(Node node, PartitionId id) {
         var child = new DataGroup(1, node.replicas, new Signals(), faults);
-        var states = DataSnapshot.partitions(node.group.image(), List.of(BROKEN))
+        var states = DataSnapshot.partitions(node.group.image(), List.of(id))
                 .getFirst()
                 .partitions();
-        var topic = new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(TOPIC, 0);
+        var topic = new HandoverStep(0, 1, List.of(id), 1000).handedOver(TOPIC, 0);
         child.apply(3, 0, DataGroup.toBytes(new DataCommand.Adopt(List.of(new DataSnapshot.Topic(topic, 8, states)))));
         return child;
     }
@@ -1045,14 +1088,20 @@ class ReplicaRecoveryTest {
         node.apply(DataGroup.toBytes(new DataCommand.Release(List.of(BROKEN))));
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(topic, 8)));
         assertTrue(node.group.hasUnsavedHandover());
+        assertTrue(node.group.needsLog(BROKEN));
 
         // When
         node.writeSnapshot();
-        node.replicas.remove(topic, List.of(BROKEN));
+        var restarted = restart(node, () -> {});
+        assertEquals(Optional.empty(), restarted.store.replica(BROKEN));
+        assertTrue(restarted.store.stored(topic).contains(BROKEN));
+        restarted.replicas.remove(topic, List.of(BROKEN));
 
         // Then
         assertFalse(node.group.hasUnsavedHandover());
-        assertTrue(restart(node, () -> {}).replicas.noneOffline());
+        assertFalse(node.group.needsLog(BROKEN));
+        assertFalse(restarted.store.stored(topic).contains(BROKEN));
+        assertTrue(restart(restarted, () -> {}).replicas.noneOffline());
     }
 
     @Test

@@ -1,8 +1,11 @@
 package io.takhin.daemon.cluster.apply;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.raft.LogPosition;
@@ -11,10 +14,12 @@ import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What a simulated node has on its disk; it outlives the node's processes. */
 public final class SimulatedDisk {
@@ -27,6 +32,12 @@ public final class SimulatedDisk {
 
     private boolean full;
     private boolean failing;
+    private boolean hasFailed;
+
+    /** The decoded snapshots of data groups, by name. */
+    private final Map<String, Saved> decoded = new HashMap<>();
+
+    private record Saved(DataGroupImage image, Set<PartitionId> incomplete) {}
 
     /** Sees each batch that is written. */
     interface Observer {
@@ -60,6 +71,7 @@ public final class SimulatedDisk {
     /** Has one access in twenty fail, or none. */
     public void setFailing(boolean isFailing) {
         failing = isFailing;
+        hasFailed |= isFailing;
     }
 
     public boolean isValid() {
@@ -69,6 +81,38 @@ public final class SimulatedDisk {
     /** The log of a partition, if the disk has one. */
     public Optional<SimulatedFile> file(PartitionId partition) {
         return Optional.ofNullable(files.get(partition));
+    }
+
+    /** What a start after a kill would report now, unless this disk has ever failed. Changes nothing. */
+    public List<String> falseDamage() {
+        if (hasFailed) {
+            return List.of();
+        }
+        var saved = snapshots.entrySet().stream()
+                .filter(snapshot -> snapshot.getKey().startsWith("data"))
+                .map(snapshot -> decoded.computeIfAbsent(snapshot.getKey(), _ -> decode(snapshot.getValue())))
+                .toList();
+        var copy = new SimulatedDisk(new Random(0));
+        files.forEach((id, file) ->
+                copy.files.computeIfAbsent(id, _ -> new SimulatedFile()).skip(file.end()));
+        var replicas = new Replicas(new SimulatedLogs(copy.new Mount(() -> {})));
+        assertDoesNotThrow(() -> replicas.open(
+                saved.stream().map(Saved::image).toList(),
+                saved.stream().collect(Collectors.toMap(group -> group.image.group(), Saved::incomplete)),
+                (_, _) -> {}));
+        return saved.stream()
+                .map(Saved::image)
+                .flatMap(group -> group.partitions()
+                        .flatMap(id -> replicas.offline().problem(id).stream()
+                                .map(problem -> id + " of data-" + group.group() + ": "
+                                        + (files.containsKey(id) ? problem : "the log is deleted"))))
+                .toList();
+    }
+
+    private static Saved decode(byte[] bytes) {
+        var snapshot =
+                DataGroup.read(assertDoesNotThrow(() -> Snapshot.read(bytes)).body());
+        return new Saved(snapshot.image(), snapshot.incomplete());
     }
 
     /** Loses all that was not synced. */
@@ -150,6 +194,7 @@ public final class SimulatedDisk {
                     access();
                     Mount.this.write();
                     snapshots.put(group, changed(group, snapshot).toBytes());
+                    decoded.remove(group);
                 }
 
                 @Override

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The partition logs that one process has open on a simulated disk. */
@@ -234,5 +235,10 @@ public final class SimulatedLogs implements ReplicaStore {
     @Override
     public void syncStartOffsets() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Set<PartitionId> stored(TopicState topic) {
+        return topic.partitions().filter(disk.files()::containsKey).collect(Collectors.toSet());
     }
 }

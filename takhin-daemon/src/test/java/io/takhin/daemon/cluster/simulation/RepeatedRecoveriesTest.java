@@ -59,6 +59,7 @@ class RepeatedRecoveriesTest {
         commands.createTopic(new NewTopic("orders", 3, 3, Map.of()));
         commands.createTopic(new NewTopic("clicks", 3, 1 + random.nextInt(2), Map.of()));
         clients.start();
+        cluster.watchDisks();
         for (int round = 0; round < ROUNDS; round++) {
             var topics = loseTheMajority();
             recover(topics);

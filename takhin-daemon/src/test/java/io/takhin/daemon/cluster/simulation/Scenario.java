@@ -113,6 +113,7 @@ final class Scenario {
         clients.start();
         observer.disturbed();
         observer.start();
+        cluster.watchDisks();
         createTopic(Math.min(3, cluster.members().size()));
         pass(loop.between(0, 3_000));
         runningCommands.add(CompletableFuture.runAsync(this::disturbNextHandover, cluster.outside()::start));

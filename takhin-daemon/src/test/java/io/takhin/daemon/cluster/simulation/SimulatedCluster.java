@@ -290,4 +290,17 @@ final class SimulatedCluster {
                 .flatMap(lines -> lines.map(String::valueOf))
                 .collect(Collectors.joining("\n"));
     }
+
+    /** Checks from now on that no start after a kill would find damage on an intact disk. */
+    void watchDisks() {
+        outside()
+                .every(
+                        Duration.ofMillis(50),
+                        () -> machines(SimulatedMachine::isActive).forEach(machine -> {
+                            var damage = machine.disk().falseDamage();
+                            loop.check(
+                                    damage.isEmpty(),
+                                    () -> "a start of node " + machine.id() + " would report damage: " + damage);
+                        }));
+    }
 }
