@@ -55,7 +55,7 @@ public record TopicCreateCommand(Clients clients) implements Command {
     public Description description() {
         return Description.of("topic create", "create topics")
                 .details("Returns when every partition has a leader, so producers can start immediately.")
-                .details("--if-not-exists compares partitions, replication factor and configs: for an equal"
+                .details("--if-not-exists compares the settings that the command names: for an equal"
                         + " topic it prints \"unchanged\" and exits 0; otherwise it prints the differences and"
                         + " exits 4.")
                 .arguments(TOPICS)

@@ -95,13 +95,15 @@ class AdminMethodsIT {
         // When
         var same = admin.client.call(
                 AdminMethods.TOPIC_CREATE, create("orders", 0, Map.of("retention.ms", "1000"), true), TIMEOUT);
-        var other =
-                error(() -> admin.client.call(AdminMethods.TOPIC_CREATE, create("orders", 6, Map.of(), true), TIMEOUT));
+        var other = error(() -> admin.client.call(
+                AdminMethods.TOPIC_CREATE, create("orders", 6, Map.of("retention.ms", "604800000"), true), TIMEOUT));
+        var unnamed = admin.client.call(AdminMethods.TOPIC_CREATE, create("orders", 3, Map.of(), true), TIMEOUT);
         var twice = error(
                 () -> admin.client.call(AdminMethods.TOPIC_CREATE, create("orders", 3, Map.of(), false), TIMEOUT));
 
         // Then
         assertEquals(Change.UNCHANGED, same.change());
+        assertEquals(Change.UNCHANGED, unnamed.change());
         assertEquals(ErrorCode.CONFLICT, other.code());
         assertEquals(
                 "topic orders exists and differs: partitions 3 (requested 6), retention.ms 1000 (requested 604800000)",

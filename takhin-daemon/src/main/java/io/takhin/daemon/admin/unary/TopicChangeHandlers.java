@@ -99,7 +99,10 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 TopicSummaries.summary(backend, topic, backend.sizesElsewhere().join()));
     }
 
-    /** Compares effective values: a config that is set to its default equals one that is not set. */
+    /**
+     * Compares the effective values of the requested configs: a config that is set to its default equals one that is
+     * not set.
+     */
     private List<String> configDifferences(Map<String, String> requested, Map<String, String> present) {
         var problem = rules.problem(requested);
         if (problem.isPresent()) {
@@ -112,7 +115,7 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         var differences = new ArrayList<String>();
         for (ConfigEntry entry : rules.effective(present)) {
             var value = requestedValues.get(entry.name());
-            if (value != null && !value.equals(entry.value())) {
+            if (requested.containsKey(entry.name()) && !Objects.equals(value, entry.value())) {
                 differences.add(entry.name() + " " + entry.value() + " (requested " + value + ")");
             }
         }
