@@ -12,6 +12,7 @@ import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.NodeList;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.json.RecordJson;
 import io.takhin.common.json.RecordShape;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
@@ -171,6 +172,30 @@ class WebUiIT {
                                     one.lag())),
                     () -> tab.texts("tr[data-test=lag] > :nth-child(-n+5)"));
             assertEquals(List.of(), tab.incidents());
+        }
+    }
+
+    @Test
+    void showsAWarningWithItsNextStepAndStaysHealthy() {
+        var warning = Problem.REPLICA_REPAIRED.reason("orders-0 was repaired");
+        try (var tab = browser.open()) {
+            // Given a warning in each reply
+            tab.prepare("""
+                const send = window.fetch;
+                window.fetch = async (path, request) => {
+                  const response = await send(path, request);
+                  if (!path.endsWith('health')) return response;
+                  return Response.json({ ...(await response.json()), warnings: [%s] });
+                };
+                """.formatted(new String(RecordJson.toBytes(warning), StandardCharsets.UTF_8)));
+
+            // When
+            tab.open("http://" + cluster.admin(1) + "/#/");
+
+            // Then
+            tab.await("document.body.innerText.includes('Healthy, 1 warning')");
+            tab.awaitText(
+                    "[data-test=warning]", "Warning: replica-repaired orders-0 was repaired. " + warning.nextStep());
         }
     }
 
