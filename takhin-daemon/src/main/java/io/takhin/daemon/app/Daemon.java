@@ -49,8 +49,9 @@ import org.slf4j.LoggerFactory;
  * A node: its data directory, backend and listeners.
  *
  * <p>Start: locks the directory, starts the admin listener (which answers {@code health} immediately), opens the
- * backend, and then accepts requests. Shutdown: other nodes take over leadership, the listeners stop accepting
- * requests, the backend completes pending ones and closes, the connections are closed, and the directory is unlocked.
+ * backend, and then accepts requests. Shutdown: the admin listener stops accepting requests, other nodes take over
+ * leadership, the Kafka listener closes, the backup stores a last restore point, the backend closes, and the directory
+ * is unlocked.
  */
 final class Daemon implements AutoCloseable {
 
@@ -260,7 +261,7 @@ final class Daemon implements AutoCloseable {
             LOG.atDebug().log("the backend is open");
             start.awaitReady(opened, directory.path());
             if (closed.get()) {
-                // The daemon was closed meanwhile; nothing else closes this backend.
+                // The daemon was closed meanwhile, and may have stopped waiting for this backend.
                 opened.close();
                 return;
             }

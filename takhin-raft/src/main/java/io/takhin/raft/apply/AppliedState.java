@@ -293,7 +293,10 @@ public final class AppliedState {
         }
     }
 
-    /** Writes a snapshot; it is on disk on return. Does nothing while another node's snapshot is being copied. */
+    /**
+     * Writes a snapshot; it is on disk on return. Does nothing while another node's snapshot is being copied, an entry
+     * lacks parts, or an offline partition needs the entries.
+     */
     public void snapshotNow() throws IOException {
         lock.lock();
         try {

@@ -176,8 +176,8 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
     }
 
     /**
-     * Applies a committed entry and returns the reply; empty if the state already includes the entry. The Raft server
-     * calls it on one thread, in log order.
+     * Applies a committed entry and returns the reply; empty if the state already includes the entry, or is final. The
+     * Raft server calls it on one thread, in log order.
      *
      * @throws CompletionException if this replica can't continue, which has been reported to {@link RaftGroupEvents}
      */
@@ -211,7 +211,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
         state.snapshot();
     }
 
-    /** Writes a snapshot; it is on disk on return. */
+    /** See {@link AppliedState#snapshotNow}. */
     public void snapshotNow() throws IOException {
         state.snapshotNow();
     }
