@@ -55,8 +55,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A backend with the guarantees that backups need from every port. Writes of the transaction coordinator pass the
  * {@link AppendGate} of a {@link ConsistentCut}, and those of clients pass {@link AppendPauses}. A request that deletes
- * records, or shortens their retention, first waits for a restore point that has them, for a limited time. Everything
- * else is forwarded. Thread-safe.
+ * records, or sets their retention, first waits for a restore point that has them, for a limited time. Everything else
+ * is forwarded. Thread-safe.
  */
 final class GuardedBackend implements Backend {
 
@@ -113,7 +113,24 @@ final class GuardedBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options) {
-        return after(beforeDeleting(backend.metadata().topic(topic)), options, rest -> backend.delete(topic, rest));
+        return delete(topic, null, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions options) {
+        if (flush == null || options.dryRun()) {
+            return backend.delete(topic, id, options);
+        }
+        // This node may not know yet that the topic exists, or that its protection was lifted.
+        return backend.refresh(options.timeout()).thenCompose(now -> {
+            var found = now.flatMap(image -> image.existing(topic, id));
+            return found instanceof Outcome.Done<TopicState>(var known)
+                    ? after(
+                            beforeDeleting(Optional.of(known)),
+                            options,
+                            rest -> backend.delete(topic, known.id(), rest))
+                    : CompletableFuture.completedFuture(found);
+        });
     }
 
     private static Optional<BackupRequest.Flush> beforeDeleting(Optional<TopicState> topic) {

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.apply.DataGroup;
@@ -74,13 +75,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backend of a cluster. Every change is an entry in the log of a Raft group, and every node applies the committed
  * entries in the same order. A change or an append is acknowledged when a majority has it on disk.
  *
  * <p>The leader of a partition's data group proposes appends; other nodes forward them. Reads are served from this
- * node's own replica. An offset lookup reflects everything that was acknowledged before it.
+ * node's own replica if it has one. An offset lookup reflects everything that was acknowledged before it.
  */
 public final class RaftBackend implements Backend {
 
@@ -269,8 +271,8 @@ public final class RaftBackend implements Backend {
     }
 
     @Override
-    public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions how) {
-        return open(() -> topics.delete(topic, how));
+    public CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions how) {
+        return open(() -> topics.delete(topic, id, how));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.takhin.daemon.direct;
 
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backend of a standalone node. One thread owns the metadata ({@link MetadataWorker}), each partition belongs to
@@ -174,8 +176,8 @@ public final class DirectBackend implements Backend {
     }
 
     @Override
-    public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options) {
-        return change(MetadataChange.delete(topic), options);
+    public CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions options) {
+        return change(MetadataChange.delete(topic, id), options);
     }
 
     @Override

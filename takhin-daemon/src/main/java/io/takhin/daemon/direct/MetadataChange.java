@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A requested change of the metadata. It is converted to a command based on an image: names are resolved to ids, and
@@ -70,9 +71,9 @@ record MetadataChange<T>(
                 false);
     }
 
-    static MetadataChange<TopicState> delete(String topic) {
+    static MetadataChange<TopicState> delete(String topic, @Nullable TopicId id) {
         return new MetadataChange<>(
-                (image, _) -> image.existing(topic).map(found -> new MetadataCommand.DeleteTopic(found.id())),
+                (image, _) -> image.existing(topic, id).map(found -> new MetadataCommand.DeleteTopic(found.id())),
                 (before, _) -> before.topic(topic).orElseThrow(),
                 false);
     }

@@ -301,7 +301,7 @@ final class MirrorHandlers implements MirrorAdmin {
             change(new MirrorChange.Alter(MirrorAlter.Request.pausing(mirror.name(), true, false)), false, timeout);
             for (var topic : backend.metadata().topicsOf(mirror)) {
                 try {
-                    MirrorPorts.done(backend.delete(topic.name(), new ChangeOptions(false, timeout)));
+                    MirrorPorts.done(backend.delete(topic.name(), topic.id(), new ChangeOptions(false, timeout)));
                 } catch (IOException e) {
                     throw new TakhinException(
                             AdminError.of(

@@ -11,6 +11,7 @@ import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Changes the cluster's metadata. The contract of {@link Backend} applies. */
 public interface Metadata extends ClusterState {
@@ -70,7 +71,12 @@ public interface Metadata extends ClusterState {
     }
 
     /** Deletes a topic with its records and returns the deleted topic. Reads in progress may complete. */
-    CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options);
+    default CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options) {
+        return delete(topic, null, options);
+    }
+
+    /** The same, but a topic of that name with another id counts as unknown, unless {@code id} is null. */
+    CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions options);
 
     /**
      * Whether this node has let the last deletion, trim or change of retention proceed although the continuous backup

@@ -173,8 +173,11 @@ public final class FakeBackend implements Backend {
     }
 
     @Override
-    public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options) {
+    public CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions options) {
         return withTopic(topic, found -> {
+            if (id != null && !id.equals(found.id())) {
+                return done(image.existing(topic, id));
+            }
             if (!options.dryRun()) {
                 apply(new MetadataCommand.DeleteTopic(found.id()));
                 found.partitions().forEach(this::signal);

@@ -2,8 +2,11 @@ package io.takhin.daemon.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.admin.FakeBackend;
+import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewTopic;
@@ -67,5 +70,26 @@ class GuardedBackendTest {
 
         // Then
         assertEquals(!stored, backend.wasChangedWithoutRestorePoint(topic.id(), -1));
+    }
+
+    @Test
+    void deletesOnlyTheTopicThatTheRestorePointWasTakenFor() {
+        // Given a deletion that waits for its restore point
+        var fake = new FakeBackend();
+        var stored = new CompletableFuture<Boolean>();
+        var backend =
+                new GuardedBackend(fake, new AppendGate(), new AppendPauses(fake), _ -> stored, Duration.ofSeconds(1));
+        var orders = new NewTopic("orders", 1, 1, Map.of());
+        fake.createTopic(orders, ChangeOptions.DEFAULT).join();
+        var deletion = backend.delete("orders", ChangeOptions.DEFAULT);
+
+        // When
+        fake.delete("orders", ChangeOptions.DEFAULT).join();
+        fake.createTopic(orders, ChangeOptions.DEFAULT).join();
+        stored.complete(true);
+
+        // Then
+        assertInstanceOf(Outcome.Rejected.class, deletion.join());
+        assertTrue(fake.metadata().topic("orders").isPresent());
     }
 }

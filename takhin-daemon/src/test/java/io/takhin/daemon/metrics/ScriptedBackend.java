@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backend with predefined results for appends and reads. The last result is repeated; without any, requests stay
@@ -227,7 +228,7 @@ final class ScriptedBackend implements Backend {
     }
 
     @Override
-    public CompletableFuture<Outcome<TopicState>> delete(String topic, ChangeOptions options) {
+    public CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions options) {
         throw new UnsupportedOperationException();
     }
 

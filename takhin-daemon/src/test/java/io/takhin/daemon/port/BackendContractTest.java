@@ -241,6 +241,7 @@ public abstract class BackendContractTest implements TransactionContract {
         // Then
         assertEquals(old, deleted);
         assertNotEquals(old.id(), fresh.id());
+        assertEquals(Reason.UNKNOWN_TOPIC, refused(backend.delete("orders", old.id(), ChangeOptions.DEFAULT)));
         assertEquals(Reason.UNKNOWN_TOPIC, refused(backend.append(old.partition(0), durable(batch("x")))));
         assertEquals(Reason.UNKNOWN_TOPIC, refused(backend.read(old.partition(0), readAt(0))));
         assertEquals(Reason.UNKNOWN_TOPIC, refused(backend.status(old.partition(0))));

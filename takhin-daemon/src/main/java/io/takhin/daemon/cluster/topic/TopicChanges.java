@@ -249,10 +249,10 @@ public final class TopicChanges {
         return metadata.within(how.timeout(), deleted).thenApply(outcome -> outcome.map(_ -> true));
     }
 
-    public CompletableFuture<Outcome<TopicState>> delete(String name, ChangeOptions how) {
+    public CompletableFuture<Outcome<TopicState>> delete(String name, @Nullable TopicId id, ChangeOptions how) {
         if (how.dryRun()) {
             return metadata.refresh(how.timeout())
-                    .thenApply(now -> now.flatMap(image -> image.existing(name))
+                    .thenApply(now -> now.flatMap(image -> image.existing(name, id))
                             .flatMap(topic -> metadata.dryRun(new MetadataCommand.DeleteTopic(topic.id()))
                                     .map(_ -> topic)));
         }
@@ -260,7 +260,7 @@ public final class TopicChanges {
                 how.timeout(), groups.metadata().client().barrier(how.timeout()).thenCompose(whenDone(_ -> {
                     var image = image();
                     return then(
-                            image.existing(name).map(topic -> new MetadataCommand.DeleteTopic(topic.id())),
+                            image.existing(name, id).map(topic -> new MetadataCommand.DeleteTopic(topic.id())),
                             command -> metadata.command(
                                             command,
                                             how.timeout(),

@@ -125,7 +125,13 @@ public final class MetadataImage {
 
     /** The topic with this name, or a rejection. */
     public Outcome<TopicState> existing(String name) {
+        return existing(name, null);
+    }
+
+    /** The same only if it has this id, unless that is null. */
+    public Outcome<TopicState> existing(String name, @Nullable TopicId id) {
         return topic(name)
+                .filter(topic -> id == null || topic.id().equals(id))
                 .map(Outcome::done)
                 .orElseGet(() -> Outcome.reject(Rejection.Reason.UNKNOWN_TOPIC, "there is no topic " + name));
     }

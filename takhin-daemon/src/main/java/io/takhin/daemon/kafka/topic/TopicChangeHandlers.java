@@ -165,7 +165,8 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
         if (!seen.add(topic.get())) {
             return refused(state, new ApiError(Errors.INVALID_REQUEST, "the request contains the topic twice"));
         }
-        return backend.delete(topic.get().name(), options)
+        var id = Uuid.ZERO_UUID.equals(state.topicId()) ? null : topic.get().id();
+        return backend.delete(topic.get().name(), id, options)
                 .thenApply(outcome -> result(state, KafkaErrors.of(outcome))
                         .setName(topic.get().name())
                         .setTopicId(TopicIds.uuid(topic.get().id())));
