@@ -8,6 +8,7 @@ import io.takhin.cli.fake.Daemons;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.TerminalWindow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -44,6 +45,8 @@ class RecoverIT {
     void givesUpOnlyTheNodesThatWereNamedAndThenAsksOnATerminal() throws IOException, InterruptedException {
         // Given
         loseTwoNodes();
+        var trash = directory.resolve("node-1/logs/.trash");
+        Files.writeString(Files.createDirectory(trash.resolve("moved-0.1")).resolve("last-copy.log"), "");
 
         // When
         var plan = run("recover", "--dry-run");
@@ -75,6 +78,9 @@ class RecoverIT {
         var producer = daemons.cli(1).in("c\n");
         assertEquals(ExitCode.OK, producer.run("produce", "orders", "--timeout", "1m"), producer::err);
         assertEquals("a\nb\nc\n", run("consume", "orders", "--from", "start", "--to", "end"));
+        try (var entries = Files.newDirectoryStream(trash, "stray-moved-0.*")) {
+            assertTrue(Files.exists(entries.iterator().next().resolve("last-copy.log")));
+        }
     }
 
     @Test

@@ -61,6 +61,7 @@ public final class BackendStart {
         var pending = identity.pending();
         var ids = pending == null ? before : new RaftGroupIds(options.clusterId(), hosted.open(), pending.epoch());
         if (pending != null) {
+            ports.logs().keepUndeleted();
             environment.store(before).switchTo(ids, pending, ClusterRecovery.firstCommands(pending.epoch()));
             identity = identity.recovering(pending.epoch(), null);
             identity.write(options.directory());

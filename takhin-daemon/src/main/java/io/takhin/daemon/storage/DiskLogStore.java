@@ -191,6 +191,11 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
+    public void keepUndeleted() {
+        parts.trash().keepUndeleted();
+    }
+
+    @Override
     public Subscription keepRemoved() {
         return parts.trash().keepRemoved();
     }

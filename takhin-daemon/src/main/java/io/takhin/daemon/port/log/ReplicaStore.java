@@ -37,6 +37,11 @@ public interface ReplicaStore extends LogStore {
     Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) throws IOException;
 
+    /** Keeps the logs that the last process has removed but not deleted yet. Call it before {@link #openAll}. */
+    default void keepUndeleted() {
+        // Logs in memory are deleted at once.
+    }
+
     /** The partitions of a topic that have files, even if no log was opened for them. */
     Set<PartitionId> stored(TopicState topic) throws IOException;
 

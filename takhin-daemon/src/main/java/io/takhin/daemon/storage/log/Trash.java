@@ -113,6 +113,21 @@ public final class Trash {
         kept(file, target, reason);
     }
 
+    /**
+     * Keeps the logs that the last run has removed but not deleted yet, as far as it can. Call it before {@link #open}.
+     */
+    public void keepUndeleted() {
+        try (var entries = Files.list(Files.createDirectories(directory))) {
+            for (var entry : entries.filter(Files::isDirectory).toList()) {
+                if (!String.valueOf(entry.getFileName()).startsWith(KEPT)) {
+                    keep(entry, "they may have moved to nodes that are lost");
+                }
+            }
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("Could not keep the logs that were removed just before the recovery");
+        }
+    }
+
     /** Sets whether the ends and directories of logs that are removed within the next day are kept. */
     public void keepTruncated(boolean keep) {
         keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
@@ -167,7 +182,7 @@ public final class Trash {
         var name = String.valueOf(victim.getFileName());
         return Stream.generate(() -> directory.resolve(
                         prefix + name.substring(0, Math.min(name.length(), 100)) + "." + count.incrementAndGet()))
-                .filter(path -> !dueNanos.containsKey(path))
+                .filter(path -> !dueNanos.containsKey(path) && !Files.exists(path))
                 .findFirst()
                 .orElseThrow();
     }
