@@ -179,13 +179,13 @@ class WebUiIT {
     void showsAWarningWithItsNextStepAndStaysHealthy() {
         var warning = Problem.REPLICA_REPAIRED.reason("orders-0 was repaired");
         try (var tab = browser.open()) {
-            // Given a warning in each reply
+            // Given a warning in each update that the node sends
             tab.prepare("""
-                const send = window.fetch;
-                window.fetch = async (path, request) => {
-                  const response = await send(path, request);
-                  if (!path.endsWith('health')) return response;
-                  return Response.json({ ...(await response.json()), warnings: [%s] });
+                const parse = JSON.parse;
+                JSON.parse = (text) => {
+                  const value = parse(text);
+                  if (value?.health) value.health.warnings = [%s];
+                  return value;
                 };
                 """.formatted(new String(RecordJson.toBytes(warning), StandardCharsets.UTF_8)));
 
