@@ -309,12 +309,12 @@ final class RecoveryRun {
             next.add("see which offsets the damaged replicas have lost: takhin health, under "
                     + Problem.RECORDS_LOST.code());
         }
-        if (!dryRun && shown.groups().stream().anyMatch(group -> group.node() == null)) {
-            next.add("save unfinished copies of the lost partitions, if there are any: the survivors keep them in"
-                    + " logs/.trash");
-        }
         // The plan of an interrupted run is not known any more.
         boolean resumed = !shown.loses() && (deletionPaused || continued);
+        if (!dryRun && (resumed || shown.groups().stream().anyMatch(group -> group.node() == null))) {
+            next.add("save logs/.trash/stray-* of each survivor: it may have the last copies of lost partitions that"
+                    + " were moved lately. kafka-dump-log.sh reads their segments");
+        }
         if (!dryRun && (shown.loses() || resumed)) {
             next.add("restart the clients: consumers may have read offsets that are now written again. Their groups"
                 + " continue with the first new record at the latest, but one whose commits are all lost starts anew:"
@@ -328,7 +328,8 @@ final class RecoveryRun {
         }
         if (deletionPaused) {
             next.add("check topics, configs and ACLs with takhin export, then end the pause of retention and"
-                    + " compaction: takhin health --acknowledge, which deletes the records of unlisted topics");
+                    + " compaction: takhin health --acknowledge, which deletes the records of unlisted topics"
+                    + " and lets logs/.trash expire");
         } else if (!dryRun && (shown.loses() || resumed)) {
             next.add("then let the survivors empty logs/.trash: takhin health --acknowledge");
         }

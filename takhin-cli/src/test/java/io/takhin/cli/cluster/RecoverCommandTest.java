@@ -222,6 +222,7 @@ class RecoverCommandTest {
 
         // Then
         assertTrue(
-                cli.out().matches("(?s)unchanged: already recovered.*restart the clients.*--acknowledge.*"), cli::out);
+                cli.out().matches("(?s)unchanged: already recovered.*stray-.*restart the clients.*--acknowledge.*"),
+                cli::out);
     }
 }
