@@ -12,6 +12,7 @@ import io.takhin.common.admin.client.HttpAdminClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ class BootstrapIT {
             // Given
             var data = directory.resolve("1");
             var password = Files.writeString(directory.resolve("password"), "a long enough password");
+            Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
             var script = List.of(
                     "init --id 1 --data-dir " + data + " --raft " + daemons.raft(1),
                     "wait ready",
