@@ -311,9 +311,10 @@ final class RecoveryRun {
         }
         // The plan of an interrupted run is not known any more.
         boolean resumed = !shown.loses() && (deletionPaused || continued);
-        if (!dryRun && (resumed || shown.groups().stream().anyMatch(group -> group.node() == null))) {
-            next.add("save logs/.trash/stray-* of each survivor: it may have the last copies of lost partitions that"
-                    + " were moved lately. kafka-dump-log.sh reads their segments");
+        if (!dryRun
+                && (resumed || shown.hasCopies() || shown.groups().stream().anyMatch(group -> group.node() == null))) {
+            next.add("on each survivor, save any earlier copies of lost partitions: within a minute they are all in"
+                    + " DATA_DIR/logs/.trash/stray-*. kafka-dump-log.sh --print-data-log reads their segments");
         }
         if (!dryRun && (shown.loses() || resumed)) {
             next.add("restart the clients: consumers may have read offsets that are now written again. Their groups"

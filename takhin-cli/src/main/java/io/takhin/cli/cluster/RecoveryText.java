@@ -33,6 +33,11 @@ final class RecoveryText {
                     + "; changes of topics, configs and ACLs after its entry " + metadata.index() + " are lost");
         }
         plan.groups().forEach(group -> lines.addAll(lines(group)));
+        if (plan.hasCopies()) {
+            lines.add(
+                    "earlier copies are not used, but kept until you acknowledge the recovery; --dry-run -o json lists"
+                            + " them");
+        }
         damaged.forEach(partition -> lines.add(partition.topic() + "-" + partition.partition()
                 + ": has no intact replica, and continues " + loss(partition.loss())));
         return lines;
@@ -47,12 +52,16 @@ final class RecoveryText {
                         : "continues from node " + group.node() + ", with " + partitions));
         var shown = group.partitions().stream()
                 .filter(end -> end.damaged() || !TopicNames.isInternal(end.topic()))
-                .sorted(Comparator.comparing(end -> !end.damaged()))
+                .sorted(Comparator.comparing((ClusterRecover.PartitionEnd end) -> !end.damaged())
+                        .thenComparing(end -> end.copies().isEmpty()))
                 .limit(PARTITIONS_SHOWN)
                 .toList();
         shown.forEach(end -> lines.add("  " + end.topic() + "-" + end.partition()
                 + (group.node() == null ? "" : ": records from offset " + end.endOffset() + " on may be lost")
-                + (end.damaged() ? ", and earlier ones too, since this replica is damaged or incomplete" : "")));
+                + (end.damaged() ? ", and earlier ones too, since this replica is damaged or incomplete" : "")
+                + end.copies().stream()
+                        .map(copy -> "; node " + copy.node() + " has an earlier copy in " + copy.directory())
+                        .collect(Collectors.joining())));
         var internal = group.partitions().stream()
                 .filter(end -> !end.damaged() && TopicNames.isInternal(end.topic()))
                 .collect(

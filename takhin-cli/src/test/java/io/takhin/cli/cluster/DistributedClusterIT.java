@@ -1,18 +1,16 @@
 package io.takhin.cli.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static io.takhin.cli.fake.Daemons.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
-import io.takhin.common.Pause;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -206,14 +204,6 @@ class DistributedClusterIT {
                             && planless.getAsBoolean());
         } catch (AssertionError e) {
             throw new AssertionError(output(node, "cluster", "balance", "--dry-run") + output(node, "health"), e);
-        }
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for " + what);
-            assertDoesNotThrow(() -> Pause.of(Duration.ofMillis(200)));
         }
     }
 

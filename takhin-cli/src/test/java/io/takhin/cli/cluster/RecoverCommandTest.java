@@ -112,10 +112,10 @@ class RecoverCommandTest {
                 6,
                 2,
                 List.of(
-                        new ClusterRecover.PartitionEnd("orders", 0, 7, false),
-                        new ClusterRecover.PartitionEnd("__consumer_offsets", 0, 1, false),
-                        new ClusterRecover.PartitionEnd("__consumer_offsets", 1, 2, true),
-                        new ClusterRecover.PartitionEnd("__consumer_offsets", 2, 3, false)));
+                        new ClusterRecover.PartitionEnd("orders", 0, 7, false, List.of()),
+                        new ClusterRecover.PartitionEnd("__consumer_offsets", 0, 1, false, List.of()),
+                        new ClusterRecover.PartitionEnd("__consumer_offsets", 1, 2, true, List.of()),
+                        new ClusterRecover.PartitionEnd("__consumer_offsets", 2, 3, false, List.of())));
 
         // When
         var lines = RecoveryText.lines(new Plan(List.of("1"), List.of("2"), null, List.of(group)), List.of());

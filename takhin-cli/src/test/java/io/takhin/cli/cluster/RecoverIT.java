@@ -1,17 +1,27 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.Daemons.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.TerminalWindow;
+import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,9 +41,29 @@ class RecoverIT {
         run("topic", "create", "orders", "-p", "1");
         assertEquals(ExitCode.OK, daemons.cli(1).in("a\nb\n").run("produce", "orders"));
         assertEquals("unchanged: found nothing to recover\n", run("recover"));
+        moveAway();
         run("wait", "in-sync");
         daemons.kill(2);
         daemons.kill(3);
+    }
+
+    /** Leaves the records of a partition on node 2, and in the trash of node 1. */
+    private void moveAway() {
+        run("topic", "create", "moved", "-p", "1", "-c", "file.delete.delay.ms=600000");
+        assertEquals(ExitCode.OK, daemons.cli(1).in("the last copy\n").run("produce", "moved"));
+        run("wait", "in-sync");
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemons.kafka(1)))) {
+            var target = Optional.of(new NewPartitionReassignment(List.of(2)));
+            assertDoesNotThrow(() -> admin.alterPartitionReassignments(Map.of(new TopicPartition("moved", 0), target))
+                    .all()
+                    .get());
+        }
+        await("the end of the move", () -> !inTrash("copy-moved-0.").isEmpty());
+    }
+
+    private List<File> inTrash(String prefix) {
+        return List.of(
+                directory.resolve("node-1/logs/.trash").toFile().listFiles((_, name) -> name.startsWith(prefix)));
     }
 
     @AfterEach
@@ -45,8 +75,6 @@ class RecoverIT {
     void givesUpOnlyTheNodesThatWereNamedAndThenAsksOnATerminal() throws IOException, InterruptedException {
         // Given
         loseTwoNodes();
-        var trash = directory.resolve("node-1/logs/.trash");
-        Files.writeString(Files.createDirectory(trash.resolve("moved-0.1")).resolve("last-copy.log"), "");
 
         // When
         var plan = run("recover", "--dry-run");
@@ -56,6 +84,10 @@ class RecoverIT {
         // Then
         assertTrue(plan.contains("lost nodes: 2, 3\n"), plan);
         assertTrue(plan.contains("orders-0: records from offset 2 on may be lost"), plan);
+        assertTrue(
+                plan.contains("moved-0; node 1 has an earlier copy in "
+                        + inTrash("copy-moved-0.").getFirst()),
+                plan);
         assertEquals(ExitCode.REFUSED, unnamed.run("recover", "--yes"));
         assertTrue(unnamed.err().contains("--lost 2,3"), unnamed::err);
         assertEquals(ExitCode.REFUSED, tooFew.run("recover", "--lost", "2"));
@@ -78,9 +110,11 @@ class RecoverIT {
         var producer = daemons.cli(1).in("c\n");
         assertEquals(ExitCode.OK, producer.run("produce", "orders", "--timeout", "1m"), producer::err);
         assertEquals("a\nb\nc\n", run("consume", "orders", "--from", "start", "--to", "end"));
-        try (var entries = Files.newDirectoryStream(trash, "stray-moved-0.*")) {
-            assertTrue(Files.exists(entries.iterator().next().resolve("last-copy.log")));
-        }
+        await("the copy to be kept", () -> !inTrash("stray-moved-0.").isEmpty());
+        var segments = inTrash("stray-moved-0.").getFirst().listFiles((_, name) -> name.endsWith(".log"));
+        assertTrue(Files.readString(segments[0].toPath(), StandardCharsets.ISO_8859_1)
+                .contains("the last copy"));
+        assertNotEquals(0, directory.resolve("node-1/raft-removed").toFile().list().length);
     }
 
     @Test

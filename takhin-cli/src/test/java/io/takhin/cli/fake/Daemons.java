@@ -1,6 +1,10 @@
 package io.takhin.cli.fake;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.takhin.cli.command.ExitCode;
+import io.takhin.common.Pause;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.junit.process.ChildProcesses;
@@ -10,11 +14,13 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Daemons in separate processes, and command lines for them. */
@@ -140,5 +146,14 @@ public final class Daemons implements AutoCloseable {
     public void close() {
         nodes.close();
         standalone.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+
+    /** Waits up to two minutes for a condition. */
+    public static void await(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadline < 0, "timed out waiting for " + what);
+            assertDoesNotThrow(() -> Pause.of(Duration.ofMillis(200)));
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.takhin.daemon.cluster.node.SystemEnvironment;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.recover.ClusterRecovery;
 import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 
@@ -61,7 +62,7 @@ public final class BackendStart {
         var pending = identity.pending();
         var ids = pending == null ? before : new RaftGroupIds(options.clusterId(), hosted.open(), pending.epoch());
         if (pending != null) {
-            ports.logs().keepUndeleted();
+            ports.logs().follow(RemovalRule.always(RemovalRule.Need.KEPT));
             environment.store(before).switchTo(ids, pending, ClusterRecovery.firstCommands(pending.epoch()));
             identity = identity.recovering(pending.epoch(), null);
             identity.write(options.directory());
@@ -77,9 +78,9 @@ public final class BackendStart {
         environment.serve(registry, handler);
         var replicas = new RaftGroupReplicas(options, ports, ids, environment, events);
         ports.space().check();
-        // The configs in the snapshots may be outdated. MaintenanceTasks lets compaction and deletions begin.
+        // The configs in the snapshots may be outdated. MaintenanceTasks lets compaction begin.
         ports.logs().compactOnlyIf(_ -> false);
-        ports.logs().holdRemovedWhile(() -> true);
+
         replicas.restore(progress);
         var backend = new RaftBackend(options, ports, ids, hosted, events, environment, replicas, registry);
         backend.start(handler, options.listen());

@@ -87,10 +87,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     void start() {
         groups.replicas().store().compactOnlyIf(this::mayCompact);
-        groups.replicas()
-                .store()
-                .holdRemovedWhile(
-                        () -> !hasCaughtUp(RaftGroupIds.METADATA) || DeletionPause.keepsCopies(groups.image()));
+
         every(Duration.ofMillis(500), Duration.ofSeconds(1), "check free space", this::checkSpace);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
         every(Duration.ofSeconds(1), Duration.ofSeconds(3), "expire requests", groups::failExpired);

@@ -23,6 +23,7 @@ import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
 import io.takhin.daemon.cluster.partition.PartitionRequests;
 import io.takhin.daemon.cluster.partition.PartitionViews;
 import io.takhin.daemon.cluster.partition.RemotePartitions;
+import io.takhin.daemon.cluster.placement.LastCopies;
 import io.takhin.daemon.cluster.placement.ReplicaHosting;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.topic.MetadataChanges;
@@ -169,7 +170,9 @@ public final class RaftBackend implements Backend {
                 member::isForming,
                 member::isCleared);
         this.isolation = new IsolationDetector(groups, options.tuning().electionMax());
-        var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, member.locations());
+        var lastCopies = new LastCopies(groups, catchUp, member.locations());
+        var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, lastCopies);
+        ports.logs().follow(lastCopies);
         member.placed(hosting::placed);
         this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, catchUp, () -> {
             // Before that the node may know outdated placements.

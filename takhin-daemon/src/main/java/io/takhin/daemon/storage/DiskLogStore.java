@@ -16,6 +16,7 @@ import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;
 import io.takhin.daemon.port.log.PartitionTable;
+import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.SalvageRequest;
@@ -37,6 +38,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,10 +56,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
@@ -163,6 +166,7 @@ public final class DiskLogStore implements ReplicaStore {
     @Override
     public void open(Collection<TopicState> topics, Progress progress) throws IOException {
         keepsTails = true;
+        follow(RemovalRule.NONE);
         begin();
         var known = topics.stream().map(TopicState::id).collect(Collectors.toSet());
         removeStrays(known);
@@ -191,18 +195,23 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void keepUndeleted() {
-        parts.trash().keepUndeleted();
+    public void follow(RemovalRule rule) {
+        parts.trash().follow(rule);
     }
 
     @Override
-    public Subscription keepRemoved() {
-        return parts.trash().keepRemoved();
+    public Map<PartitionId, List<Path>> directories(Map<PartitionId, TopicState> partitions) {
+        var found = parts.trash().copies();
+        found.keySet().retainAll(partitions.keySet());
+        partitions.forEach((id, topic) -> found.computeIfAbsent(id, _ -> new ArrayList<>())
+                .addFirst(parts.files(topic, id).directory()));
+        found.values().forEach(paths -> paths.removeIf(path -> !hasRecords(path)));
+        return found;
     }
 
-    @Override
-    public void holdRemovedWhile(BooleanSupplier condition) {
-        parts.trash().holdWhile(condition);
+    private static boolean hasRecords(Path log) {
+        var segments = log.toFile().listFiles(file -> file.getName().endsWith(".log") && file.length() > 0);
+        return segments != null && segments.length > 0;
     }
 
     @Override
@@ -290,11 +299,12 @@ public final class DiskLogStore implements ReplicaStore {
     @Override
     public Set<PartitionId> stored(TopicState topic) throws IOException {
         try (var entries = Files.list(parts.directory(topic))) {
-            var found = entries.collect(Collectors.toSet());
-            return topic.partitions()
-                    .filter(id -> found.contains(parts.files(topic, id).directory()))
+            var log = Pattern.compile(Pattern.quote(topic.name()) + "-(\\d{1,9})");
+            return entries.map(entry -> log.matcher(String.valueOf(entry.getFileName())))
+                    .filter(Matcher::matches)
+                    .map(name -> new PartitionId(topic.id(), Integer.parseInt(name.group(1))))
                     .collect(Collectors.toSet());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException | NotDirectoryException e) {
             return Set.of();
         }
     }
@@ -394,33 +404,42 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public void delete(TopicState topic) throws IOException {
-        remove(topic, topic.partitions().toList(), parts.directory(topic));
+        if (parts.trash().mayNeed(topic.id())) {
+            remove(topic, stored(topic));
+        }
+        var directory = parts.directory(topic);
+        var wereOpen = topic.partitions().flatMap(id -> forget(id).stream()).toList();
+        if (Files.exists(directory)) {
+            var target = parts.trash().take(directory, wereOpen.isEmpty() ? 0 : deleteDelayMs(topic));
+            wereOpen.forEach(files -> files.movedTo(target.resolve(directory.relativize(files.directory()))));
+        }
     }
 
     @Override
     public void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException {
         for (var id : partitions) {
-            remove(topic, List.of(id), parts.files(topic, id).directory());
+            var wasOpen = forget(id);
+            var target = parts.files(topic, id).remove(wasOpen.isEmpty() ? 0 : deleteDelayMs(topic));
+            wasOpen.ifPresent(files -> files.movedTo(target));
         }
     }
 
-    /** Needs no sync: files that a power loss brings back belong to no log, or are discarded when it is added again. */
-    private void remove(TopicState topic, List<PartitionId> partitions, Path directory) throws IOException {
-        var wereOpen = new ArrayList<LogFiles>();
-        for (var id : partitions) {
-            Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove).ifPresent(wereOpen::add);
-            configured.remove(id);
-            parts.table().remove(id);
-            parts.synced().remove(id);
-        }
-        if (Files.exists(directory)) {
-            long delayMs =
-                    wereOpen.isEmpty() || parts.rules().problem(topic.configs()).isPresent()
-                            ? 0
-                            : parts.rules().logConfig(topic.configs()).fileDeleteDelayMs;
-            var target = parts.trash().take(directory, delayMs);
-            wereOpen.forEach(files -> files.movedTo(target.resolve(directory.relativize(files.directory()))));
-        }
+    /**
+     * Closes a log, and returns its files if it was open. Their removal needs no sync: what a power loss brings back
+     * belongs to no log, or is discarded when it is added again.
+     */
+    private Optional<LogFiles> forget(PartitionId id) {
+        var wasOpen = Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove);
+        configured.remove(id);
+        parts.table().remove(id);
+        parts.synced().remove(id);
+        return wasOpen;
+    }
+
+    private long deleteDelayMs(TopicState topic) {
+        return parts.rules().problem(topic.configs()).isPresent()
+                ? 0
+                : parts.rules().logConfig(topic.configs()).fileDeleteDelayMs;
     }
 
     @Override

@@ -34,8 +34,7 @@ record LogRepairs(LogSlot slot) {
     }
 
     void empty() throws IOException {
-        var _ = slot.rebuild((files, _) ->
-                Files.exists(files.directory()) ? files.trash().take(files.directory(), 0) : files.directory());
+        var _ = slot.rebuild((files, _) -> files.remove(0));
     }
 
     LogLoss salvage(OffsetRange offsets, List<ReplicaStore.Batches> others, boolean dryRun, Predicate<LogLoss> accepts)

@@ -6,11 +6,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /** A clock that tests advance. */
-final class ManualTime implements Time {
+public final class ManualTime implements Time {
 
     private final AtomicLong nowMs = new AtomicLong(1_700_000_000_000L);
 
-    void advanceMs(long ms) {
+    public void advanceMs(long ms) {
         nowMs.addAndGet(ms);
     }
 

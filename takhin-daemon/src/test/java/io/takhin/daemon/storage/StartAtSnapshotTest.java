@@ -182,10 +182,10 @@ class StartAtSnapshotTest {
         }
 
         // Then
-        try (var files = Files.list(copy.resolve(".trash"))) {
+        try (var files = Files.walk(copy.resolve(".trash"))) {
             assertEquals(
                     removed,
-                    files.filter(file -> file.toString().contains("stray-"))
+                    files.filter(file -> file.toString().contains("stray-") && Files.isRegularFile(file))
                             .mapToLong(file -> file.toFile().length())
                             .sum());
         }

@@ -1,36 +1,89 @@
 package io.takhin.daemon.storage;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.port.log.RemovalRule;
+import io.takhin.daemon.port.log.RemovalRule.Need;
 import io.takhin.daemon.storage.log.Trash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TrashTest {
-    @Test
-    void keepsRecordsBeyondTheirDayOnlyWhileTheyAreHeld(@TempDir Path logs) throws IOException {
-        // Given
-        var time = new ManualTime();
-        var trash = new Trash(logs, time);
+
+    private static final PartitionId PARTITION = new PartitionId(new TopicId(-1, 2), 3);
+
+    @TempDir
+    private Path logs;
+
+    private final ManualTime time = new ManualTime();
+    private Trash trash;
+    private Path log;
+
+    @BeforeEach
+    void start() throws IOException {
+        log = Files.createDirectories(logs.resolve("x".repeat(249) + "-3"));
+        trash = new Trash(logs, time);
         trash.open();
-        trash.keepTruncated(true);
-        var kept = trash.take(Files.createDirectory(logs.resolve("orders-0")), 0);
-        trash.holdWhile(() -> true);
+    }
 
-        // When
-        time.advanceMs(Duration.ofDays(2).toMillis());
-        trash.deleteDue();
-        boolean held = Files.exists(kept);
-        trash.holdWhile(() -> false);
-        trash.deleteDue();
+    @Test
+    void keepsAMovedLogOverARestartWhileItIsInDoubt() throws IOException {
+        trash.takeLog(PARTITION, log, 0);
+        start();
 
-        // Then
-        assertTrue(held);
-        assertFalse(Files.exists(kept));
+        trash.deleteDue();
+        assertEquals(1, entriesAfter(Duration.ofDays(2), Need.IN_DOUBT));
+        assertEquals(Set.of(PARTITION), trash.copies().keySet());
+        assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
+    }
+
+    @Test
+    void keepsALogForADayAlsoIfTheRecoveryIsAcknowledgedAtOnce() throws IOException {
+        trash.takeLog(PARTITION, log, 60_000);
+        assertEquals(1, entriesAfter(Duration.ZERO, Need.KEPT));
+        start();
+
+        assertEquals(1, entriesAfter(Duration.ofHours(23), Need.SPARE));
+        assertEquals(1, entriesAfter(Duration.ofDays(2), Need.KEPT));
+        assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
+    }
+
+    @Test
+    void freesWhatWasDeletedWhateverItsName() throws IOException {
+        trash.take(Files.createDirectory(logs.resolve("stray-cats-0")), 0);
+
+        assertEquals(0, entriesAfter(Duration.ZERO, Need.KEPT));
+    }
+
+    @Test
+    void deletesALogThatCannotBeMovedOnlyIfItIsSpare() throws IOException {
+        Files.delete(logs.resolve(".trash"));
+        Files.createFile(logs.resolve(".trash"));
+
+        trash.follow(RemovalRule.always(Need.IN_DOUBT));
+        assertThrows(IOException.class, () -> trash.takeLog(PARTITION, log, 0));
+        assertTrue(Files.exists(log));
+
+        trash.follow(RemovalRule.NONE);
+        trash.takeLog(PARTITION, log, 0);
+        assertFalse(Files.exists(log));
+    }
+
+    private int entriesAfter(Duration duration, Need need) {
+        trash.follow(RemovalRule.always(need));
+        time.advanceMs(duration.toMillis());
+        trash.deleteDue();
+        return logs.resolve(".trash").toFile().list().length;
     }
 }

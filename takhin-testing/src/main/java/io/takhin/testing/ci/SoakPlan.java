@@ -36,6 +36,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("OutdatedMetadataTest#allPartitions*", "seeds=5"),
             simulation("RepeatedRecoveriesTest", "seeds=10"),
             simulation("LaggingHandoversTest", "seeds=10"),
+            simulation("LastCopiesTest", "seeds=20"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),
             daemon("GrowAndShrinkIT", "restarts=true"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),

@@ -65,6 +65,11 @@ public final class ClusterRecover {
         /** The plan of a cluster that has lost nothing. */
         public static final Plan NONE = new Plan(List.of(), List.of(), null, List.of());
 
+        /** Whether it names an earlier copy of a partition. */
+        public boolean hasCopies() {
+            return groups.stream().flatMap(group -> group.partitions.stream()).anyMatch(end -> !end.copies.isEmpty());
+        }
+
         /** Whether it gives up anything. */
         public boolean loses() {
             return metadata != null || !groups.isEmpty();
@@ -113,7 +118,15 @@ public final class ClusterRecover {
             @Doc("Records from this offset on may be lost.") long endOffset,
 
             @Doc("Whether the surviving replica is known to lack earlier records too.")
-            boolean damaged) {}
+            boolean damaged,
+
+            @Doc("Up to three directories with its records on each survivor that has no replica of it.")
+            List<Copy> copies) {}
+
+    @Doc("Segments of an earlier replica. The recovery does not use them, and keeps them in logs/.trash.")
+    public record Copy(
+            @Doc("The id of the node.") String node,
+            @Doc("Where they are now.") String directory) {}
 
     @Doc("A partition.")
     public record Partition(

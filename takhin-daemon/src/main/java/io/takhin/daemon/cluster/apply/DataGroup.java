@@ -186,10 +186,9 @@ public final class DataGroup implements ClusterMachine {
         var partitions = image.partitionsOf(topic).filter(this::owns).toList();
         // An older group may still have a replica here, whose removal must not delete these logs.
         replicas.take(image, partitions.stream());
-        try (var _ = replicas.keepForgotten(topic)) {
-            replicas.place(image, topic, partitions);
-            partitions.forEach(id -> replicas.run(id, log -> LogEffects.place(log, image.partition(id))));
-        }
+
+        replicas.place(image, topic, partitions);
+        partitions.forEach(id -> replicas.run(id, log -> LogEffects.place(log, image.partition(id))));
         partitions.forEach(signals::leadershipChanged);
     }
 

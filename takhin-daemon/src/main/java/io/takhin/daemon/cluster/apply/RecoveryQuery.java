@@ -17,6 +17,9 @@ public sealed interface RecoveryQuery {
     /** Requests the end offsets that the partitions of a data group would continue with on the node. */
     record EndOffsets(int group, List<PartitionId> partitions) implements RecoveryQuery {}
 
+    /** Requests the directories in which the node has records of these partitions. */
+    record Copies(List<PartitionId> partitions) implements RecoveryQuery {}
+
     /** Makes the node store its part in a recovery and restart, if it is still in the epoch {@code from}. */
     record Switch(RecoveryEpoch from, PendingRecovery recovery) implements RecoveryQuery {}
 }

@@ -8,7 +8,6 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
-import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -305,20 +304,14 @@ public final class Replicas {
             if (groups.isEmpty() && topic.partitions().noneMatch(needed)) {
                 topic.partitions().forEach(owners::remove);
                 holders.remove(topic.id());
+                // Also if the metadata lacks the topic, since a recovery may have lost its creation.
+                store.remove(topic, store.stored(topic));
                 store.delete(topic);
             } else {
                 store.remove(topic, partitions);
             }
             offline.forget(partitions);
         }
-    }
-
-    /**
-     * Keeps the records that are removed until the result is closed in the trash, if they may be the last copy of a
-     * partition that a recovery has forgotten, and that was added again in another data group.
-     */
-    public Subscription keepForgotten(TopicState topic) {
-        return topic.generations().hasRecovery() ? store.keepRemoved() : () -> {};
     }
 
     /** Deletes logs that no data group on this node has. */

@@ -36,7 +36,8 @@ public final class MetadataLease {
         var _ = metadata.client().barrier(duration.dividedBy(3));
     }
 
-    boolean hasExpired() {
+    /** Whether the metadata of this node may be outdated by more than the duration. */
+    public boolean hasExpired() {
         long oldest = time.nanoTime() - duration.toNanos();
         return !metadata.client().isConfirmedSince(oldest) && startNanos - oldest < 0;
     }

@@ -18,6 +18,7 @@ import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.LogStore;
+import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.raft.apply.AppliedState;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupStateMachine;
@@ -143,6 +144,7 @@ public final class RaftGroupReplicas {
                 images.values(),
                 snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
                 progress);
+        replicas.store().follow(RemovalRule.always(RemovalRule.Need.IN_DOUBT));
         images.forEach(DataGroup::load);
         // The replay and a recovery remove records too. With other replicas, their space is needed for the copies.
         replicas.store().keepTruncated(lastCopy);

@@ -49,6 +49,8 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
                 .map(voter -> new RaftMember(voter.id(), voter.raft()))
                 .toList();
         var id = ids.data(number);
+        // The next removal needs the name.
+        DurableFiles.deleteTree(options.server().removedLogs().resolve(id.toString()));
         RaftGroupSeed.create(directory(), directory().resolve("first"), id, logId(id), voters);
     }
 
@@ -56,8 +58,19 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
     public void delete(int number) throws IOException {
         var id = ids.data(number).toString();
         DurableFiles.deleteTree(directory().resolve(id));
-        DurableFiles.deleteTree(options.server().removedLogs().resolve(id));
+
         DurableFiles.deleteTree(snapshotDirectory(RaftGroupIds.dataName(number)));
+    }
+
+    @Override
+    public void deleteRemoved() throws IOException {
+        if (Files.isDirectory(options.server().removedLogs())) {
+            try (var logs = Files.newDirectoryStream(options.server().removedLogs())) {
+                for (var log : logs) {
+                    DurableFiles.deleteTree(log);
+                }
+            }
+        }
     }
 
     @Override

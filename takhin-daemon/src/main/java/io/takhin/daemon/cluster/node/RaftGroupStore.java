@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.node;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.raft.file.RaftLogRecovery;
+import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -26,8 +27,13 @@ public interface RaftGroupStore {
      */
     void create(int number, List<NodeAddress> initialVoters) throws IOException;
 
-    /** Deletes what a replica of a data group has left: its log and its snapshots. */
+    /**
+     * Deletes what a replica of a data group has left, except for a log that {@link RaftNode#remove} has moved away.
+     */
     void delete(int number) throws IOException;
+
+    /** Deletes the logs that were moved away. */
+    void deleteRemoved() throws IOException;
 
     /**
      * Checks that no group is missing.

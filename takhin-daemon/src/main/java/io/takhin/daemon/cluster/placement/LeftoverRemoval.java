@@ -63,11 +63,8 @@ final class LeftoverRemoval {
         return (store.replica(id).isPresent() || unopened(topic).contains(id)) && !groups.needsLog(id);
     }
 
-    /** Nothing is known about the records of a log that was not opened, so they are kept in the trash. */
     private void delete(TopicState topic, PartitionId id) {
-        try (var _ = store.replica(id).isEmpty()
-                ? store.keepRemoved()
-                : groups.replicas().keepForgotten(topic)) {
+        try {
             groups.replicas().remove(topic, List.of(id));
             unopened(topic).remove(id);
         } catch (IOException e) {

@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.RaftGroupStore;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.MemberSteps;
+import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
 import java.io.IOException;
@@ -54,6 +55,10 @@ public final class ReplicaHosting {
     private final Map<Integer, String> failures = new HashMap<>();
 
     private final LeftoverRemoval leftovers;
+    private final LastCopies lastCopies;
+
+    /** Whether the Raft logs of removed replicas may still be on disk. */
+    private boolean hasRemoved = true;
 
     /** What the node has carried out, see {@link #placed}. */
     private volatile Map<String, Long> placed = Map.of();
@@ -65,13 +70,14 @@ public final class ReplicaHosting {
             RaftNode node,
             RaftGroupStore directories,
             HostedDataGroups hosted,
-            DataGroupLocations locations) {
+            LastCopies lastCopies) {
         this.groups = groups;
         this.replicas = replicas;
         this.node = node;
         this.directories = directories;
         this.hosted = hosted;
-        this.locations = locations;
+        this.locations = lastCopies.locations();
+        this.lastCopies = lastCopies;
         this.leftovers = new LeftoverRemoval(groups, node.nodeId());
     }
 
@@ -110,10 +116,23 @@ public final class ReplicaHosting {
         }
         placed = Map.copyOf(done);
         leftovers.run();
+        deleteRemoved();
         groups.replicas()
                 .offline()
                 .retain(id -> groups.data().stream()
                         .anyMatch(group -> group.machine().image().has(id)));
+    }
+
+    /** A Raft log may have records that were never applied. */
+    private void deleteRemoved() {
+        if (hasRemoved && lastCopies.of(null) == RemovalRule.Need.SPARE) {
+            hasRemoved = false;
+            try {
+                directories.deleteRemoved();
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("Could not delete the Raft logs of removed replicas; the next start does");
+            }
+        }
     }
 
     /** The placements of all data groups in use, and of the retired ones that still have a replica here. */
@@ -199,23 +218,12 @@ public final class ReplicaHosting {
                                 .isPresent());
     }
 
-    /**
-     * A data group that was replaced continues from one survivor, which may lack records that this replica has. Any
-     * other leaves the logs that a lagging replica still needs to {@link LeftoverRemoval}.
-     */
+    /** A data group that is still in use leaves the logs that a lagging replica needs to {@link LeftoverRemoval}. */
     private void leave(DataGroupMember member, DataGroupPlacement placement) throws IOException {
-        if (placement.isRetired() || placement.isGivenUp()) {
-            try (var _ = groups.replicas().store().keepRemoved()) {
-                delete(member, _ -> false);
-            }
-        } else {
-            delete(
-                    member,
-                    id -> groups.needsLog(id) && groups.replicas().online(id).isPresent());
-        }
-    }
-
-    private void delete(DataGroupMember member, Predicate<PartitionId> keepsLog) throws IOException {
+        Predicate<PartitionId> keepsLog = id -> !placement.isRetired()
+                && !placement.isGivenUp()
+                && groups.needsLog(id)
+                && groups.replicas().online(id).isPresent();
         if (!member.machine().copies().end()) {
             // The next run finds that the copy has ended.
             return;
@@ -228,6 +236,7 @@ public final class ReplicaHosting {
         groups.remove(number);
         member.proposer().close();
         node.remove(member.id());
+        hasRemoved = true;
         member.snapshotter().end();
         // After a cancelled handover, the log that this group has taken over may be the last copy of the records.
         groups.replicas()

@@ -8,6 +8,7 @@ import io.takhin.common.admin.cluster.ClusterRecover.State;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.apply.RecoveryQuery;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -261,13 +262,33 @@ public record ClusterRecovery(
                                 new RecoveryQuery.EndOffsets(number, ids),
                                 RecoveryAnswers.EndOffsets.class)
                         .offsets();
+        var copies = copies(planner, lost, ids);
         return IntStream.range(0, ids.size())
                 .mapToObj(n -> new PartitionEnd(
                         partitions.get(n).topic(),
                         ids.get(n).partition(),
                         offsets.get(n),
-                        lost.damaged().contains(ids.get(n))))
+                        lost.damaged().contains(ids.get(n)),
+                        copies.get(n)))
                 .toList();
+    }
+
+    /** For each partition, the records on survivors that are not replicas of its data group. */
+    private List<List<ClusterRecover.Copy>> copies(
+            RecoveryPlanner planner, RecoveryPlanner.Lost lost, List<PartitionId> ids) throws IOException {
+        var copies = ids.stream()
+                .<List<ClusterRecover.Copy>>map(_ -> new ArrayList<>())
+                .toList();
+        for (var node : planner.withoutReplica(lost)) {
+            var found = surveys.query(node.node(), new RecoveryQuery.Copies(ids), RecoveryAnswers.Copies.class)
+                    .directories();
+            for (int n = 0; n < ids.size(); n++) {
+                for (var directory : found.get(n)) {
+                    copies.get(n).add(new ClusterRecover.Copy(String.valueOf(node.id()), directory));
+                }
+            }
+        }
+        return copies;
     }
 
     /** Data groups without partitions are left out: replacing them loses nothing. */

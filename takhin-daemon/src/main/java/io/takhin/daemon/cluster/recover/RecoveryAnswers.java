@@ -13,6 +13,7 @@ import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupStage;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.placement.SurvivingLogs;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,6 +48,9 @@ public final class RecoveryAnswers {
     /** The answer to {@link RecoveryQuery.EndOffsets}, in the order of the request. */
     record EndOffsets(List<Long> offsets) {}
 
+    /** The answer to {@link RecoveryQuery.Copies}, in the order of the request. */
+    record Copies(List<List<String>> directories) {}
+
     /** The answer to {@link RecoveryQuery.Switch}. */
     record Switched() {}
 
@@ -53,6 +58,7 @@ public final class RecoveryAnswers {
 
     private static final Duration POLLS_KEPT = Duration.ofSeconds(30);
     private static final int POLLERS_MAX = 256;
+    private static final int DIRECTORIES_MAX = 3;
 
     private final RaftGroups groups;
     private final PeerRegistry registry;
@@ -109,6 +115,7 @@ public final class RecoveryAnswers {
             case RecoveryQuery.Survey _ -> survey();
             case RecoveryQuery.Partitions(var group, var countMax) -> partitions(group, countMax);
             case RecoveryQuery.EndOffsets(var group, var partitions) -> endOffsets(group, partitions);
+            case RecoveryQuery.Copies(var partitions) -> copies(partitions);
             case RecoveryQuery.Switch(var from, var recovery) -> {
                 store(from, recovery);
                 restart();
@@ -236,6 +243,19 @@ public final class RecoveryAnswers {
                 .map(id -> DataGroupImage.newest(images, id)
                         .map(image -> image.partition(id).endOffset())
                         .orElse(0L))
+                .toList());
+    }
+
+    private Copies copies(List<PartitionId> partitions) {
+        var image = metadataAtEnd();
+        var topics = new HashMap<PartitionId, TopicState>();
+        partitions.forEach(id -> image.topic(id.topicId()).ifPresent(topic -> topics.put(id, topic)));
+        var found = groups.replicas().store().directories(topics);
+        return new Copies(partitions.stream()
+                .map(id -> found.getOrDefault(id, List.of()).stream()
+                        .limit(DIRECTORIES_MAX)
+                        .map(path -> path.toAbsolutePath().toString())
+                        .toList())
                 .toList());
     }
 

@@ -237,6 +237,14 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                         .collect(Collectors.toSet()));
     }
 
+    /** The survivors without a replica of a lost data group. They may have had one, or its partitions. */
+    List<NodeSurvey> withoutReplica(Lost lost) {
+        return survivors().stream()
+                .filter(node -> !lost.survivor.equals(Optional.of(node.id()))
+                        && logs(lost.group.name(), List.of(node)).best().isEmpty())
+                .toList();
+    }
+
     /** An initial voter of a new data group that has not opened its replica yet is about to do so. */
     private static boolean hasMajority(NodeSurvey.Placed group, List<NodeSurvey> survivors) {
         var initial =

@@ -9,13 +9,13 @@ import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.Subscription;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -37,12 +37,10 @@ public interface ReplicaStore extends LogStore {
     Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) throws IOException;
 
-    /** Keeps the logs that the last process has removed but not deleted yet. Call it before {@link #openAll}. */
-    default void keepUndeleted() {
-        // Logs in memory are deleted at once.
-    }
+    /** The directories with records of some partitions, which are given with their topics; also those in the trash. */
+    Map<PartitionId, List<Path>> directories(Map<PartitionId, TopicState> partitions);
 
-    /** The partitions of a topic that have files, even if no log was opened for them. */
+    /** The partitions of a topic that have files, even if no log was opened for them, or they were added later. */
     Set<PartitionId> stored(TopicState topic) throws IOException;
 
     /** Moves away logs on disk whose topic is not one of these. */
@@ -62,7 +60,7 @@ public interface ReplicaStore extends LogStore {
         // Logs in memory have no configs.
     }
 
-    /** Closes these logs of a topic, which has others on this node, and deletes their records. */
+    /** Closes these logs of a topic, and deletes their records as soon as the {@link RemovalRule} allows it. */
     void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException;
 
     /** Reopens a failed log from disk, after closing its files. It may end before or after the expected offsets. */
@@ -174,13 +172,6 @@ public interface ReplicaStore extends LogStore {
         partitions.forEach(task);
     }
 
-    /**
-     * Keeps the logs and ends of logs that are removed until the result is closed in the trash for a day. Thread-safe.
-     */
-    default Subscription keepRemoved() {
-        return () -> {};
-    }
-
     /** Starts compactions only of the logs that meet a condition, which replaces the previous one. Thread-safe. */
     default void compactOnlyIf(Predicate<PartitionId> condition) {}
 
@@ -194,8 +185,6 @@ public interface ReplicaStore extends LogStore {
      */
     void keepTruncated(boolean keep);
 
-    /** Sets when the removed records that are kept for a day stay longer. */
-    default void holdRemovedWhile(BooleanSupplier condition) {
-        // This store keeps none.
-    }
+    /** Sets when removed logs and ends of logs may leave the disk. */
+    void follow(RemovalRule rule);
 }

@@ -361,14 +361,11 @@ public final class Log {
     private void shrinkTo(Manifest next) throws IOException {
         var before = manifest();
         for (var old : before.segments()) {
-            files.trash()
-                    .truncating(
-                            old.name().log(files.directory()),
-                            next.names(old.name())
-                                    ? next.segment(old.baseOffset())
-                                            .orElseThrow()
-                                            .sizeBytes()
-                                    : 0);
+            files.truncating(
+                    old.name(),
+                    next.names(old.name())
+                            ? next.segment(old.baseOffset()).orElseThrow().sizeBytes()
+                            : 0);
         }
         var commit = commits.store(next);
         tailStartMin = 0;

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 /** The directory of one log, and which of its segments are known to be damaged. Thread-safe. */
 public final class LogFiles {
 
+    private final PartitionId id;
     private final ManifestFile manifest;
     private final Trash trash;
     private final Consumer<IOException> onDamage;
@@ -34,6 +35,7 @@ public final class LogFiles {
     /** Does not access the directory. {@code onDamage} is called once for each damaged segment, and must not block. */
     public LogFiles(PartitionId id, Path directory, Trash trash, Consumer<IOException> onDamage) {
         this.manifest = new ManifestFile(id, directory);
+        this.id = id;
         this.trash = trash;
         this.onDamage = onDamage;
     }
@@ -104,6 +106,16 @@ public final class LogFiles {
         for (var parent : parents()) {
             DurableFiles.syncDirectory(parent);
         }
+    }
+
+    /** Removes the directory if it exists, see {@link Trash#takeLog}; returns where its files are for the delay. */
+    public Path remove(long delayMs) throws IOException {
+        return Files.exists(directory()) ? trash.takeLog(id, directory(), delayMs) : directory();
+    }
+
+    /** See {@link Trash#truncating}. */
+    void truncating(SegmentName name, long position) throws IOException {
+        trash.truncating(id, name.log(directory()), position);
     }
 
     /** Removes the files of a segment that no manifest names. Does not sync. */

@@ -28,9 +28,7 @@ public record LogOpener(Time time, Executor background) {
 
     /** Begins a log without records, and discards any files that it has. */
     public Log create(LogFiles files, Supplier<LogConfig> config) throws IOException {
-        if (Files.exists(files.directory())) {
-            var _ = files.trash().take(files.directory(), 0);
-        }
+        var _ = files.remove(0);
         return new Log(files, null, Manifest.EMPTY, config, time, background);
     }
 
@@ -122,11 +120,11 @@ public record LogOpener(Time time, Executor background) {
             if (files.damage().isPresent() && Files.exists(name.log(files.directory()))) {
                 files.trash().keep(name.log(files.directory()), "they were not flushed, and follow a damaged log");
             }
-            files.trash().truncating(name.log(files.directory()), 0);
+            files.truncating(name, 0);
             files.discard(name, 0);
         }
         for (var segment : tooLong) {
-            files.trash().truncating(segment.name().log(files.directory()), segment.sizeBytes());
+            files.truncating(segment.name(), segment.sizeBytes());
             files.file(segment.name()).truncate(segment.sizeBytes(), durably);
         }
         if (durably) {

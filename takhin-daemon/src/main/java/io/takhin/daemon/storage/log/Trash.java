@@ -1,7 +1,10 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.file.DurableFiles;
-import io.takhin.daemon.port.Subscription;
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.port.log.RemovalRule;
+import io.takhin.daemon.port.log.RemovalRule.Need;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -10,43 +13,59 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Files and directories that are being deleted: {@code .trash} beside the topics' directories. Moving one there frees
  * its name at once, while responses that are being sent can still read it. Thread-safe.
+ *
+ * <p>What a user's command or config has deleted leaves the disk after its delay. All other records leave it only if
+ * the {@link RemovalRule} then calls them spare. The names tell the next process which is which:
+ *
+ * <pre>
+ * [n].[name]                             deleted
+ * copy-[topic]-[p].[topicId].[n]/        records of a partition
+ * stray-[topic]-[p].[topicId].[n]/       the same, kept for at least a day
+ * stray-[name].[n]                       other files that are kept for at least a day
+ * </pre>
  */
 public final class Trash {
 
     private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
-
-    /** Begins the name of an entry that outlasts a restart. */
+    private static final String COPY = "copy-";
     private static final String KEPT = "stray-";
-
-    private static final String LAST_COPY = "the Raft entries that would write them again may be lost";
-
+    private static final Pattern OF_PARTITION = Pattern.compile("-(\\d{1,9})\\.([\\w-]{22})\\.\\d+$");
+    private static final String LAST_COPY = "they may be the last copy";
     private static final long KEPT_MS = Duration.ofDays(1).toMillis();
+
+    /** An entry that is not deleted before a time on the monotonic clock. */
+    private record Entry(long dueNanos, @Nullable PartitionId partition) {}
 
     private final Path directory;
     private final Time time;
     private final AtomicLong count = new AtomicLong();
-    private final AtomicLong keepers = new AtomicLong();
+    private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
-    /** When to delete each entry, on the monotonic clock. */
-    private final Map<Path, Long> dueNanos = new ConcurrentHashMap<>();
-
-    /** Until when removed records are kept, on the monotonic clock. */
+    /** Until when all removed records are kept, on the monotonic clock. */
     private volatile long keepUntilNanos;
 
-    private volatile BooleanSupplier held = () -> false;
+    private volatile RemovalRule rule = RemovalRule.NONE;
+    private volatile boolean hasRule;
 
     /** The trash of the logs in a directory. */
     public Trash(Path logs, Time time) {
@@ -61,31 +80,45 @@ public final class Trash {
             Files.deleteIfExists(directory);
             Files.createDirectory(directory);
         }
-        try (var entries = Files.newDirectoryStream(directory)) {
-            for (var entry : entries) {
+        try (var found = Files.newDirectoryStream(directory)) {
+            for (var entry : found) {
                 long ageMs = time.milliseconds()
                         - Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS)
                                 .toMillis();
-                schedule(
-                        entry,
-                        String.valueOf(entry.getFileName()).startsWith(KEPT)
-                                ? Math.clamp(KEPT_MS - ageMs, 0, KEPT_MS)
-                                : 0);
+                schedule(entry, is(KEPT, entry) ? Math.clamp(KEPT_MS - ageMs, 0, KEPT_MS) : 0);
             }
         }
     }
 
-    /** Removes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
+    /** Replaces the rule. Before the first one, no copy is deleted, and truncations make none. */
+    public void follow(RemovalRule next) {
+        rule = next;
+        hasRule = true;
+    }
+
+    /** Sets whether the records that are removed within the next day are kept for a day, whatever the rule says. */
+    public void keepTruncated(boolean keep) {
+        keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
+    }
+
+    private boolean keepsAll() {
+        return time.nanoseconds() - keepUntilNanos < 0;
+    }
+
+    private Need need(PartitionId partition) {
+        return keepsAll() ? Need.KEPT : rule.of(partition);
+    }
+
+    /** Whether the logs of a topic must be removed with {@link #takeLog}. */
+    public boolean mayNeed(TopicId topic) {
+        return keepsAll() || rule.mayExist(topic);
+    }
+
+    /** Deletes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
     public Path take(Path victim, long delayMs) throws IOException {
-        boolean keeps = keepsTruncated() && Files.isDirectory(victim);
-        var target = free(keeps ? KEPT : "", victim);
+        var target = free(n -> n + "." + shortName(victim));
         try {
-            Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE);
-            if (keeps) {
-                kept(victim, target, LAST_COPY);
-            } else {
-                schedule(target, delayMs);
-            }
+            schedule(Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), delayMs);
         } catch (IOException e) {
             // A full disk may have no room for the new name.
             DurableFiles.deleteTree(victim);
@@ -93,72 +126,84 @@ public final class Trash {
         return target;
     }
 
+    /**
+     * Like {@link #take} for the directory of a log whose partition continues.
+     *
+     * @throws IOException if it can't be moved and is not spare; it stays in place then
+     */
+    public Path takeLog(PartitionId partition, Path log, long delayMs) throws IOException {
+        var need = need(partition);
+        var target = free(need, partition, log);
+        try {
+            Files.createDirectories(directory);
+            Files.move(log, target, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            if (need != Need.SPARE) {
+                throw e;
+            }
+            return take(log, delayMs);
+        }
+        added(log, target, delayMs);
+        return target;
+    }
+
+    /** Called before a truncation of a log removes the batches of a file from a position on. */
+    public void truncating(PartitionId partition, Path file, long position) throws IOException {
+        if (!Files.isRegularFile(file) || Files.size(file) <= position) {
+            return;
+        }
+        var need = need(partition);
+        if (need == Need.SPARE) {
+            return;
+        }
+        var target = Files.createDirectories(free(need, partition, Objects.requireNonNull(file.getParent())));
+        try {
+            copy(file, position, target.resolve(file.getFileName()));
+        } catch (IOException e) {
+            DurableFiles.deleteTree(target);
+            throw e;
+        }
+        added(file, target, 0);
+    }
+
     /** Removes a file or directory that an operator may still want, and keeps it for a day. Does not sync. */
     public void keep(Path victim, String reason) throws IOException {
-        var target = free(KEPT, victim);
+        var target = free(n -> KEPT + shortName(victim) + "." + n);
         Files.createDirectories(directory);
         kept(victim, Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), reason);
     }
 
     /** Like {@link #keep}, but the file stays in place until the caller removes it. */
     public void keepCopy(Path file, String reason) throws IOException {
-        var target = free(KEPT, file);
+        var target = free(n -> KEPT + shortName(file) + "." + n);
         Files.createDirectories(directory);
-        try {
-            Files.createLink(target, file);
-        } catch (FileSystemException e) {
-            schedule(target, KEPT_MS);
-            Files.copy(file, target);
-        }
+        schedule(target, KEPT_MS);
+        copy(file, 0, target);
         kept(file, target, reason);
     }
 
-    /**
-     * Keeps the logs that the last run has removed but not deleted yet, as far as it can. Call it before {@link #open}.
-     */
-    public void keepUndeleted() {
-        try (var entries = Files.list(Files.createDirectories(directory))) {
-            for (var entry : entries.filter(Files::isDirectory).toList()) {
-                if (!String.valueOf(entry.getFileName()).startsWith(KEPT)) {
-                    keep(entry, "they may have moved to nodes that are lost");
-                }
-            }
-        } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("Could not keep the logs that were removed just before the recovery");
-        }
-    }
-
-    /** Sets whether the ends and directories of logs that are removed within the next day are kept. */
-    public void keepTruncated(boolean keep) {
-        keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
-    }
-
-    /** Keeps the ends and directories of logs that are removed until the result is closed, once. */
-    public Subscription keepRemoved() {
-        keepers.incrementAndGet();
-        return keepers::decrementAndGet;
-    }
-
-    private boolean keepsTruncated() {
-        return keepers.get() > 0 || time.nanoseconds() - keepUntilNanos < 0;
-    }
-
-    /** Called before a truncation of a log removes the batches of a file from a position on. */
-    void truncating(Path file, long position) throws IOException {
-        if (!keepsTruncated() || !Files.isRegularFile(file) || Files.size(file) <= position) {
-            return;
-        }
+    private static void copy(Path file, long position, Path target) throws IOException {
         if (position == 0) {
-            keepCopy(file, LAST_COPY);
-            return;
+            try {
+                Files.createLink(target, file);
+                return;
+            } catch (FileSystemException e) {
+                LOG.atDebug().setCause(e).log("Could not link a file, so it is copied");
+            }
         }
-        var target = free(KEPT, file);
         try (var in = Files.newInputStream(file)) {
             in.skipNBytes(position);
             Files.copy(in, target);
         }
         DurableFiles.syncFile(target);
-        kept(file, target, LAST_COPY);
+    }
+
+    private void added(Path victim, Path target, long delayMs) {
+        if (is(KEPT, target)) {
+            kept(victim, target, LAST_COPY);
+        } else {
+            schedule(target, delayMs);
+        }
     }
 
     private void kept(Path victim, Path target, String reason) {
@@ -177,39 +222,72 @@ public final class Trash {
                 .log("Moved records to the trash, where they are kept for a day, and until a recovery is acknowledged");
     }
 
-    private Path free(String prefix, Path victim) {
-        // The name of a partition's directory may have the maximum length already.
-        var name = String.valueOf(victim.getFileName());
-        return Stream.generate(() -> directory.resolve(
-                        prefix + name.substring(0, Math.min(name.length(), 100)) + "." + count.incrementAndGet()))
-                .filter(path -> !dueNanos.containsKey(path) && !Files.exists(path))
+    private Path free(Need need, PartitionId partition, Path log) {
+        return free(n -> (need == Need.KEPT ? KEPT : COPY) + shortName(log).replaceFirst("-\\d+$", "") + "-"
+                + partition.partition() + "." + partition.topicId() + "." + n);
+    }
+
+    private Path free(LongFunction<String> name) {
+        return Stream.generate(() -> directory.resolve(name.apply(count.incrementAndGet())))
+                .filter(path -> !entries.containsKey(path) && !Files.exists(path))
                 .findFirst()
                 .orElseThrow();
     }
 
+    /** The name of a partition's directory may have the maximum length already. */
+    private static String shortName(Path victim) {
+        return "%.100s".formatted(victim.getFileName());
+    }
+
+    private static boolean is(String prefix, Path entry) {
+        return String.valueOf(entry.getFileName()).startsWith(prefix);
+    }
+
     private void schedule(Path entry, long delayMs) {
-        dueNanos.put(entry, time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(delayMs));
+        var name = OF_PARTITION.matcher(entry.toString());
+        entries.put(
+                entry,
+                new Entry(
+                        time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(delayMs),
+                        name.find()
+                                ? new PartitionId(TopicId.parse(name.group(2)), Integer.parseInt(name.group(1)))
+                                : null));
     }
 
-    /** Sets when kept records stay beyond their day. */
-    public void holdWhile(BooleanSupplier condition) {
-        held = condition;
+    /** The directories with records of each partition. */
+    public Map<PartitionId, List<Path>> copies() {
+        var copies = new HashMap<PartitionId, List<Path>>();
+        new TreeMap<>(entries).forEach((path, entry) -> {
+            if (entry.partition != null) {
+                copies.computeIfAbsent(entry.partition, _ -> new ArrayList<>()).add(path);
+            }
+        });
+        return copies;
     }
 
-    /** Deletes the entries whose delay is over. */
+    /** Deletes the entries whose delay is over, unless the rule keeps them. One thread at a time calls it. */
     public void deleteDue() {
-        dueNanos.forEach((entry, due) -> {
-            if (time.nanoseconds() - due >= 0
-                    && !(String.valueOf(entry.getFileName()).startsWith(KEPT) && held.getAsBoolean())) {
-                try {
-                    DurableFiles.deleteTree(entry);
-                } catch (IOException e) {
-                    LOG.atWarn()
-                            .addKeyValue("path", entry)
-                            .setCause(e)
-                            .log("Could not remove deleted records from disk; will retry after the next start");
+        entries.forEach((path, entry) -> {
+            boolean due = time.nanoseconds() - entry.dueNanos >= 0;
+            var need = Need.SPARE;
+            if (is(COPY, path) || (due && is(KEPT, path))) {
+                need = hasRule ? rule.of(entry.partition) : Need.IN_DOUBT;
+            }
+            try {
+                if (need == Need.SPARE && due) {
+                    DurableFiles.deleteTree(path);
+                    entries.remove(path);
+                } else if (need == Need.KEPT && is(COPY, path)) {
+                    var name = String.valueOf(path.getFileName()).substring(COPY.length());
+                    kept(path, Files.move(path, free(n -> KEPT + name.replaceFirst("\\d+$", "") + n)), LAST_COPY);
+                    entries.remove(path);
                 }
-                dueNanos.remove(entry);
+            } catch (IOException e) {
+                entries.remove(path);
+                LOG.atWarn()
+                        .addKeyValue("path", path)
+                        .setCause(e)
+                        .log("Could not delete or rename an entry of the trash; will retry after the next start");
             }
         });
     }

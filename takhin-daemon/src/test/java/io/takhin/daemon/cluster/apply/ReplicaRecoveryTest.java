@@ -34,6 +34,7 @@ import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -225,6 +226,7 @@ class ReplicaRecoveryTest {
         // Given
         var node = node("a");
         node.append(GOOD, Records.batch("last copy"));
+        node.replicas.store().follow(RemovalRule.always(RemovalRule.Need.KEPT));
         var again = new HandoverStep(0, 1, List.of(GOOD), 1000, true).handedOver(TOPIC, 1);
 
         // When
@@ -233,7 +235,7 @@ class ReplicaRecoveryTest {
 
         // Then
         assertEquals(0, node.end(GOOD));
-        try (var kept = Files.find(directory, 5, (path, _) -> path.toString().contains(".trash/stray-"))) {
+        try (var kept = Files.find(directory, 5, (path, _) -> path.toString().matches(".*/.trash/stray-.*log"))) {
             assertTrue(Files.readString(kept.findFirst().orElseThrow(), StandardCharsets.ISO_8859_1)
                     .contains("last copy"));
         }

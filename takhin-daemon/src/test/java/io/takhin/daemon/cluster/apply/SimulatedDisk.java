@@ -33,6 +33,7 @@ public final class SimulatedDisk {
     private boolean full;
     private boolean failing;
     private boolean hasFailed;
+    private Optional<SimulatedTrash> trash = Optional.empty();
 
     /** The decoded snapshots of data groups, by name. */
     private final Map<String, Saved> decoded = new HashMap<>();
@@ -58,6 +59,11 @@ public final class SimulatedDisk {
     /** The process has crashed: whatever it still calls has no effect. */
     static final class PowerLoss extends Error {
         private static final long serialVersionUID = 1;
+    }
+
+    /** Keeps what is removed in a trash, from the next start on. */
+    public void use(SimulatedTrash next) {
+        trash = Optional.of(next);
     }
 
     void setFull(boolean isFull) {
@@ -163,6 +169,10 @@ public final class SimulatedDisk {
         Map<PartitionId, SimulatedFile> files() {
             alive();
             return files;
+        }
+
+        Optional<SimulatedTrash> trash() {
+            return trash;
         }
 
         Random random() {

@@ -87,6 +87,7 @@ final class SimulatedLog implements ReplicaLog {
     @Override
     public void revertTo(long endOffset) throws IOException {
         change(() -> {
+            truncating(endOffset);
             if (endOffset < file.start()) {
                 file.restart(endOffset);
             } else if (endOffset < file.end()) {
@@ -102,7 +103,19 @@ final class SimulatedLog implements ReplicaLog {
 
     @Override
     public void resetTo(long offset) throws IOException {
-        change(() -> file.restart(offset));
+        change(() -> {
+            truncating(0);
+            file.restart(offset);
+        });
+    }
+
+    private void truncating(long offset) {
+        disk.trash()
+                .ifPresent(trash -> trash.truncated(
+                        id,
+                        file.batches().stream()
+                                .filter(batch -> batch.last() >= offset)
+                                .toList()));
     }
 
     @Override

@@ -10,12 +10,15 @@ import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.PartitionLog;
+import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,31 @@ public final class SimulatedLogs implements ReplicaStore {
 
     public SimulatedLogs(SimulatedDisk.Mount disk) {
         this.disk = disk;
+        disk.trash().ifPresent(SimulatedTrash::open);
+    }
+
+    @Override
+    public void follow(RemovalRule rule) {
+        disk.trash().ifPresent(trash -> trash.real().follow(rule));
+    }
+
+    @Override
+    public Map<PartitionId, List<Path>> directories(Map<PartitionId, TopicState> partitions) {
+        var found =
+                new HashMap<>(disk.trash().map(trash -> trash.real().copies()).orElse(Map.of()));
+        disk.files().forEach((id, file) -> {
+            if (!file.batches().isEmpty()) {
+                found.putIfAbsent(id, List.of(Path.of("/logs")));
+            }
+        });
+        return found;
+    }
+
+    private void removeFile(PartitionId id) {
+        var file = disk.files().remove(id);
+        if (file != null) {
+            disk.trash().ifPresent(trash -> trash.removed(id, file.batches()));
+        }
     }
 
     @Override
@@ -70,12 +98,14 @@ public final class SimulatedLogs implements ReplicaStore {
 
     @Override
     public void removeStrays(Collection<TopicId> known) {
-        disk.files().keySet().removeIf(partition -> !known.contains(partition.topicId()));
+        List.copyOf(disk.files().keySet()).stream()
+                .filter(id -> !known.contains(id.topicId()))
+                .forEach(this::removeFile);
     }
 
     @Override
     public Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions) {
-        partitions.stream().filter(partition -> !open.containsKey(partition)).forEach(disk.files()::remove);
+        partitions.stream().filter(partition -> !open.containsKey(partition)).forEach(this::removeFile);
         return openMissing(topic, partitions);
     }
 
@@ -132,12 +162,15 @@ public final class SimulatedLogs implements ReplicaStore {
     public void remove(TopicState topic, Collection<PartitionId> partitions) {
         partitions.forEach(partition -> {
             open.remove(partition);
-            disk.files().remove(partition);
+            removeFile(partition);
         });
     }
 
     @Override
     public void delete(TopicState topic) {
+        if (disk.trash().filter(trash -> trash.real().mayNeed(topic.id())).isPresent()) {
+            remove(topic, stored(topic));
+        }
         open.keySet().removeIf(partition -> partition.topicId().equals(topic.id()));
         disk.files().keySet().removeIf(partition -> partition.topicId().equals(topic.id()));
     }
@@ -239,6 +272,8 @@ public final class SimulatedLogs implements ReplicaStore {
 
     @Override
     public Set<PartitionId> stored(TopicState topic) {
-        return topic.partitions().filter(disk.files()::containsKey).collect(Collectors.toSet());
+        return disk.files().keySet().stream()
+                .filter(id -> id.topicId().equals(topic.id()))
+                .collect(Collectors.toSet());
     }
 }

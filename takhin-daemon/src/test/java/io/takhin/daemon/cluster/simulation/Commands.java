@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The operator's commands. Each goes to any node that serves clients, and blocks a thread of
@@ -214,6 +215,16 @@ final class Commands {
                 return;
             }
         }
+    }
+
+    /** Runs {@code takhin recover --dry-run} at a node. */
+    ClusterRecover.Plan planRecovery(SimulatedMachine at) {
+        return Stream.generate(() -> recoveryStep(at, new ClusterRecover.Request(true, null)))
+                .limit(RECOVERY_STEPS_MAX)
+                .filter(reply -> reply.state() != ClusterRecover.State.RUNNING)
+                .findFirst()
+                .orElseThrow()
+                .plan();
     }
 
     /** A recovery loses no more than its plans have said, however often it is interrupted. */

@@ -224,7 +224,7 @@ class OutdatedMetadataTest {
         // Then
         assertEquals(List.of(String.valueOf(survivor.id())), plan.lostNodes());
         assertEquals(
-                List.of(new ClusterRecover.PartitionEnd("orders", 0, 0, false)),
+                List.of(new ClusterRecover.PartitionEnd("orders", 0, 0, false, List.of())),
                 plan.groups().getFirst().partitions());
         assertEquals(List.of(), cluster.metadata().control().drained());
     }

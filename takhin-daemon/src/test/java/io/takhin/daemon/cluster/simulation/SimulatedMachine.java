@@ -41,6 +41,7 @@ import io.takhin.raft.peer.RecoveryEpoch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     private final String rack;
     private final SimulatedDisk disk;
     private final Map<UUID, SimulatedRaftLog> raftLogs = new HashMap<>();
+    private final List<SimulatedRaftLog> removedLogs = new ArrayList<>();
 
     /** Whether the machine has left permanently: it is lost with its disk, or was removed from the cluster. */
     private boolean gone;
@@ -110,6 +112,10 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
 
     Map<UUID, SimulatedRaftLog> raftLogs() {
         return raftLogs;
+    }
+
+    List<SimulatedRaftLog> removedLogs() {
+        return removedLogs;
     }
 
     SimulatedProcess process() {

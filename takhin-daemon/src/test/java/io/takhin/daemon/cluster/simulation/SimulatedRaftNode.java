@@ -167,6 +167,7 @@ final class SimulatedRaftNode implements RaftNode, RaftGroupStore {
     @Override
     public void remove(UUID group) {
         var removed = replicas.remove(group);
+        machine.removedLogs().add(machine.raftLogs().get(group));
         removed.close();
         removed.states.appliedIndex().abandon();
     }
@@ -232,6 +233,11 @@ final class SimulatedRaftNode implements RaftNode, RaftGroupStore {
     public void delete(int number) {
         machine.raftLogs().remove(ids.data(number));
         disk.deleteSnapshots(RaftGroupIds.dataName(number));
+    }
+
+    @Override
+    public void deleteRemoved() {
+        machine.removedLogs().clear();
     }
 
     @Override

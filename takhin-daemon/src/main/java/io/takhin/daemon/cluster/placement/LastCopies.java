@@ -1,0 +1,48 @@
+package io.takhin.daemon.cluster.placement;
+
+import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.cluster.group.MetadataLease;
+import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.group.StartupCatchUp;
+import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.DeletionPause;
+import io.takhin.daemon.port.log.RemovalRule;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link RemovalRule} of a cluster: removed records are spare only while the node has current metadata, sees a
+ * leader of their partition, and knows of no recovery that has yet to be acknowledged. A recovery waits for the
+ * {@link MetadataLease} of the lost nodes, so whatever a survivor has when the plan is shown stays until the
+ * acknowledgement.
+ */
+public record LastCopies(RaftGroups groups, StartupCatchUp catchUp, DataGroupLocations locations)
+        implements RemovalRule {
+
+    @Override
+    public Need of(@Nullable PartitionId partition) {
+        if (!hasCurrentMetadata()) {
+            return Need.IN_DOUBT;
+        }
+        var image = groups.image();
+        if (DeletionPause.keepsCopies(image)) {
+            return Need.KEPT;
+        }
+        var dataGroups = partition == null
+                ? image.control().placed().stream().map(DataGroupPlacement::group)
+                : image.groupOf(partition).stream();
+        return dataGroups.allMatch(number -> locations.leader(number).isPresent()) ? Need.SPARE : Need.IN_DOUBT;
+    }
+
+    @Override
+    public boolean mayExist(TopicId topic) {
+        return !hasCurrentMetadata() || groups.image().topic(topic).isPresent();
+    }
+
+    private boolean hasCurrentMetadata() {
+        return !catchUp.lagging().contains(RaftGroupIds.METADATA)
+                && !groups.lease().hasExpired();
+    }
+}
