@@ -65,7 +65,12 @@ public final class Tool {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             }
             if (!process.waitFor(deadlineS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(words + " did not end");
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.toHandle().destroyForcibly();
+                throw new IllegalStateException(words + " did not end:\n"
+                        + out.thenCombine(err, String::concat)
+                                .completeOnTimeout("", 5, TimeUnit.SECONDS)
+                                .get());
             }
             return new Result(process.exitValue(), out.get(), err.get());
         } catch (ExecutionException e) {
