@@ -77,8 +77,8 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
         }
         try (var channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            if (!isIn(channel)) {
-                // The new entries would make the wrong ones before them look authentic.
+            if (stored == 0 || !isIn(channel)) {
+                // In a file with entries of two indexes, the last ones would make the others look authentic.
                 channel.truncate(0);
             }
             DurableFiles.writeFully(channel.position(positionOf(stored)), out.flip());
@@ -88,9 +88,7 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
     }
 
     private boolean isIn(FileChannel file) throws IOException {
-        if (stored == 0) {
-            return true;
-        }
+
         var last = ByteBuffer.allocate(Integer.BYTES);
         Utils.readFully(file, last, positionOf(stored) - Integer.BYTES);
         return !last.hasRemaining() && last.getInt(0) == checksum;
