@@ -25,7 +25,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -222,21 +221,32 @@ class PartitionLogTest {
     }
 
     @Test
-    void rollsASmallSegmentByTimeAfterAMinuteAlthoughItsLogWasReopened() throws Exception {
+    void rollsASmallSegmentByTheClockOfTheNodeAlthoughItsLogWasReopened() throws Exception {
         // Given
         var topic = store.create("t", 1, Map.of("segment.ms", "1000"));
         append(store.log(topic), batchAt(store.time.milliseconds(), "a"));
-        store.time.advanceMs(2000);
-        append(store.log(topic), batchAt(store.time.milliseconds(), "b"));
+        append(store.log(topic), batchAt(store.time.milliseconds() + 2000, "b"));
         assertEquals(1, store.segments(topic).size());
 
         // When
-        store.time.advanceMs(Duration.ofMinutes(10).toMillis());
+        store.time.advanceMs(2000);
         store.restart();
         append(store.log(topic), batchAt(store.time.milliseconds(), "c"));
 
         // Then
         assertEquals(2, store.segments(topic).size());
+    }
+
+    @Test
+    void rollsSmallSegmentsLessOftenTheMoreThereAre() throws Exception {
+        var topic = store.create("t", 1, Map.of("segment.ms", "1"));
+
+        for (int second = 0; second < 55; second++) {
+            append(store.log(topic), batchAt(store.time.milliseconds(), "a"));
+            store.time.advanceMs(1000);
+        }
+
+        assertEquals(10, store.segments(topic).size());
     }
 
     @Test

@@ -262,7 +262,8 @@ public final class Log {
     }
 
     private boolean mustRoll(Segment active, ByteBuffer batch, LogConfig settings, long nowMs) {
-        return files.isDamaged(active) || RollPolicy.isDue(id(), active, batch, settings, nowMs);
+        return files.isDamaged(active)
+                || RollPolicy.isDue(id(), active, manifest().segments().size(), batch, settings, nowMs);
     }
 
     /** See {@link PartitionLog#advanceHighWatermark}. */

@@ -12,17 +12,19 @@ final class RollPolicy {
     /** A roll by segment.ms waits while a segment is both small and young, because clients choose the timestamps. */
     private static final int SMALL_BYTES = 1 << 20;
 
-    private static final long YOUNG_MS = 60_000;
+    /** A segment is young for a second for each segment of its log, but at most this long. */
+    private static final long YOUNG_MS_MAX = 60_000;
 
     private RollPolicy() {}
 
     /** Whether a batch belongs in a new segment at a time, in ms since the epoch. */
-    static boolean isDue(PartitionId id, Segment active, ByteBuffer batch, LogConfig config, long nowMs) {
+    static boolean isDue(PartitionId id, Segment active, int segments, ByteBuffer batch, LogConfig config, long nowMs) {
         if (active.sizeBytes() + batch.limit() > config.segmentSize()) {
             return true;
         }
         var times = active.times();
-        if (active.sizeBytes() < SMALL_BYTES && Math.abs(nowMs - times.createdMs()) < YOUNG_MS) {
+        if (active.sizeBytes() < SMALL_BYTES
+                && Math.abs(nowMs - times.createdMs()) < Math.min(YOUNG_MS_MAX, segments * 1000L)) {
             return false;
         }
         long ageMs = times.firstTimestampMs() < 0
