@@ -313,8 +313,9 @@ final class RecoveryRun {
         boolean resumed = !shown.loses() && (deletionPaused || continued);
         if (!dryRun
                 && (resumed || shown.hasCopies() || shown.groups().stream().anyMatch(group -> group.node() == null))) {
-            next.add("on each survivor, save any earlier copies of lost partitions: within a minute they are all in"
-                    + " DATA_DIR/logs/.trash/stray-*. kafka-dump-log.sh --print-data-log reads their segments");
+            next.add("on each survivor, save any earlier copies of lost partitions: DATA_DIR/logs/.trash/stray-*, and"
+                    + " those that are still where the plan says. kafka-dump-log.sh --print-data-log reads their"
+                    + " segments");
         }
         if (!dryRun && (shown.loses() || resumed)) {
             next.add("restart the clients: consumers may have read offsets that are now written again. Their groups"
@@ -332,7 +333,7 @@ final class RecoveryRun {
                     + " compaction: takhin health --acknowledge, which deletes the records of unlisted topics"
                     + " and lets logs/.trash expire");
         } else if (!dryRun && (shown.loses() || resumed)) {
-            next.add("then let the survivors empty logs/.trash: takhin health --acknowledge");
+            next.add("then let logs/.trash expire, which takes up to a day: takhin health --acknowledge");
         }
         if (!dryRun && (resumed || deletionPaused || !shown.lostNodes().isEmpty())) {
             next.add("replace the lost nodes: takhin add-voter ID HOST:PORT. One that returns exits, and prints what to"

@@ -37,11 +37,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -59,8 +56,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
@@ -92,6 +87,7 @@ public final class DiskLogStore implements ReplicaStore {
     private final ScheduledExecutorService background;
     private final SharedSyncs sync;
     private final StoreParts parts;
+    private final LogDirectories directories;
     private final Compactor compactor;
     private final LogMaintenance maintenance;
     private volatile boolean keepsTails;
@@ -140,6 +136,7 @@ public final class DiskLogStore implements ReplicaStore {
                 new LogHasher(options.decompressedBytesMax(), options.cleanerBufferBytes()),
                 () -> keepsTails,
                 time);
+        this.directories = new LogDirectories(parts);
         this.compactor = new Compactor(options, time);
         this.maintenance = new LogMaintenance(parts, logs.values(), compactor);
         rules.follow(() -> logs.values().forEach(LogSlot::reconfigure));
@@ -151,8 +148,7 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public boolean hasLogs() throws IOException {
-        var directory = parts.options().directory();
-        return Files.isDirectory(directory) && !directories(directory).isEmpty();
+        return !directories.topics().isEmpty();
     }
 
     /** Says so if the directory was empty at the start although partitions have records. */
@@ -201,17 +197,12 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public Map<PartitionId, List<Path>> directories(Map<PartitionId, TopicState> partitions) {
-        var found = parts.trash().copies();
-        found.keySet().retainAll(partitions.keySet());
-        partitions.forEach((id, topic) -> found.computeIfAbsent(id, _ -> new ArrayList<>())
-                .addFirst(parts.files(topic, id).directory()));
-        found.values().forEach(paths -> paths.removeIf(path -> !hasRecords(path)));
-        return found;
+        return directories.withRecords(partitions);
     }
 
-    private static boolean hasRecords(Path log) {
-        var segments = log.toFile().listFiles(file -> file.getName().endsWith(".log") && file.length() > 0);
-        return segments != null && segments.length > 0;
+    @Override
+    public void copyInterrupted() throws IOException {
+        parts.trash().copyInterrupted();
     }
 
     @Override
@@ -284,39 +275,12 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public void removeStrays(Collection<TopicId> known) throws IOException {
-        var names = known.stream().map(TopicId::toString).collect(Collectors.toSet());
-        for (var topic : directories(parts.options().directory())) {
-            if (!names.contains(String.valueOf(topic.getFileName()))) {
-                parts.trash()
-                        .keep(
-                                topic,
-                                "no data group on this node has their topic; to keep them, move them out of the data"
-                                        + " directory");
-            }
-        }
+        directories.removeStrays(known);
     }
 
     @Override
     public Set<PartitionId> stored(TopicState topic) throws IOException {
-        try (var entries = Files.list(parts.directory(topic))) {
-            var log = Pattern.compile(Pattern.quote(topic.name()) + "-(\\d{1,9})");
-            return entries.map(entry -> log.matcher(String.valueOf(entry.getFileName())))
-                    .filter(Matcher::matches)
-                    .map(name -> new PartitionId(topic.id(), Integer.parseInt(name.group(1))))
-                    .collect(Collectors.toSet());
-        } catch (NoSuchFileException | NotDirectoryException e) {
-            return Set.of();
-        }
-    }
-
-    /** The directories of topics, without the trash and whatever else a volume has. */
-    private static List<Path> directories(Path parent) throws IOException {
-        try (var entries = Files.list(parent)) {
-            return entries.filter(entry -> !String.valueOf(entry.getFileName()).startsWith(".")
-                            && !entry.endsWith("lost+found")
-                            && Files.isDirectory(entry))
-                    .toList();
-        }
+        return directories.stored(topic);
     }
 
     @Override
@@ -404,23 +368,32 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public void delete(TopicState topic) throws IOException {
-        if (parts.trash().mayNeed(topic.id())) {
+        boolean mayNeed = parts.trash().mayNeed(topic.id());
+        if (mayNeed) {
             remove(topic, stored(topic));
         }
         var directory = parts.directory(topic);
         var wereOpen = topic.partitions().flatMap(id -> forget(id).stream()).toList();
-        if (Files.exists(directory)) {
+        if (Files.exists(directory) && (!mayNeed || stored(topic).isEmpty())) {
             var target = parts.trash().take(directory, wereOpen.isEmpty() ? 0 : deleteDelayMs(topic));
             wereOpen.forEach(files -> files.movedTo(target.resolve(directory.relativize(files.directory()))));
         }
     }
 
     @Override
-    public void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException {
+    public void remove(TopicState topic, Collection<PartitionId> partitions) {
         for (var id : partitions) {
             var wasOpen = forget(id);
-            var target = parts.files(topic, id).remove(wasOpen.isEmpty() ? 0 : deleteDelayMs(topic));
-            wasOpen.ifPresent(files -> files.movedTo(target));
+            try {
+                var target = parts.files(topic, id).remove(wasOpen.isEmpty() ? 0 : deleteDelayMs(topic));
+                wasOpen.ifPresent(files -> files.movedTo(target));
+            } catch (IOException e) {
+                LOG.atWarn()
+                        .addKeyValue("topic", topic.name())
+                        .addKeyValue("partition", id.partition())
+                        .setCause(e)
+                        .log("Could not move a log to the trash; will retry after the next start");
+            }
         }
     }
 

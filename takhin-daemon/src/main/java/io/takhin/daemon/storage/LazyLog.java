@@ -188,6 +188,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
 
     @Override
     public void revertTo(long endOffset) throws IOException {
+        slot.discardIfUnused();
         change(log -> endOffset >= log.endOffset(), log -> {
             if (endOffset < log.manifest().endOffset()) {
                 slot.store().synced().shorten(log, endOffset, () -> log.revertTo(endOffset));

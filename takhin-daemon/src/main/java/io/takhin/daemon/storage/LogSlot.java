@@ -187,6 +187,13 @@ final class LogSlot implements OpenLogs.Owner {
         return log;
     }
 
+    /** Removes the files of an earlier replica now, instead of at the first append. */
+    synchronized void discardIfUnused() throws IOException {
+        if (isUnused()) {
+            var _ = store.files(topic, id).remove(0);
+        }
+    }
+
     private boolean isUnused() {
         return rests() && offsets.endOffset() == 0 && !removed;
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,36 @@ class TrashTest {
         trash.follow(RemovalRule.NONE);
         trash.takeLog(PARTITION, log, 0);
         assertFalse(Files.exists(log));
+    }
+
+    @Test
+    void keepsOnlyTheLongestOfEqualEnds() throws IOException {
+        trash.follow(RemovalRule.always(Need.KEPT));
+
+        for (var content : List.of("-ab", "-abc", "-abc", "-a")) {
+            trash.truncating(PARTITION, Files.writeString(log.resolve("0.log"), content), 1);
+        }
+        assertEquals(1, entriesAfter(Duration.ZERO, Need.KEPT));
+        assertEquals(
+                "abc", Files.readString(trash.copies().get(PARTITION).getFirst().resolve("0.log")));
+
+        trash.truncating(PARTITION, Files.writeString(log.resolve("0.log"), "-ax"), 1);
+        assertEquals(2, entriesAfter(Duration.ZERO, Need.KEPT));
+    }
+
+    @Test
+    void aStartKeepsTheEndsOfLogsOnlyAfterAnInterruptedCopy() throws IOException {
+        var segment = Files.writeString(log.resolve("0.log"), "abc");
+        trash.truncating(PARTITION, segment, 1);
+        assertEquals(Set.of(), trash.copies().keySet());
+
+        trash.copyInterrupted();
+        entriesAfter(Duration.ofDays(2), Need.KEPT);
+        start();
+        trash.truncating(PARTITION, segment, 1);
+
+        assertEquals(Set.of(PARTITION), trash.copies().keySet());
+        assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
     }
 
     private int entriesAfter(Duration duration, Need need) {

@@ -24,7 +24,8 @@ final class LogEffects {
      * topic was dropped. Their entries are applied again.
      */
     static void place(ReplicaLog log, PartitionState state) throws IOException {
-        if (log.endOffset() > state.endOffset()) {
+        // An empty log may have the files of an earlier replica.
+        if (log.endOffset() > state.endOffset() || state.endOffset() == 0) {
             log.revertTo(state.endOffset());
         }
     }

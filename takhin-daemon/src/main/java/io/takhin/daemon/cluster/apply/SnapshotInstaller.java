@@ -103,6 +103,7 @@ final class SnapshotInstaller {
             new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
             LogEffects.refuseLost(replicas.log(id), target.partition(id));
         } catch (CatchUp.UnreachableException e) {
+            replicas.store().copyInterrupted();
             throw e;
         } catch (IOException | RuntimeException e) {
             replicas.offline().fail(id, e);

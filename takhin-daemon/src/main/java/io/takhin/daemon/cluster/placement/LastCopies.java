@@ -7,9 +7,9 @@ import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
-import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.port.log.RemovalRule;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +30,24 @@ public record LastCopies(RaftGroups groups, StartupCatchUp catchUp, DataGroupLoc
         if (DeletionPause.keepsCopies(image)) {
             return Need.KEPT;
         }
-        var dataGroups = partition == null
-                ? image.control().placed().stream().map(DataGroupPlacement::group)
-                : image.groupOf(partition).stream();
-        return dataGroups.allMatch(number -> locations.leader(number).isPresent()) ? Need.SPARE : Need.IN_DOUBT;
+        boolean served = partition == null
+                ? image.control().placed().stream()
+                        .allMatch(group -> locations.leader(group.group()).isPresent())
+                : image.groupOf(partition)
+                        .map(number -> isServed(number, partition))
+                        .orElse(true);
+        return served ? Need.SPARE : Need.IN_DOUBT;
+    }
+
+    /** This node repairs its own offline replica from its Raft log, and may need the space for that. */
+    private boolean isServed(int group, PartitionId partition) {
+        return locations
+                .leader(group)
+                .filter(leader -> leader.id() == groups.metadata().nodeId()
+                        || locations
+                                .offline(group, partition, List.of(leader.id()))
+                                .isEmpty())
+                .isPresent();
     }
 
     @Override

@@ -227,6 +227,14 @@ public record ClusterRecovery(
                 .filter(node -> !node.serving())
                 .findFirst()
                 .map(node -> "waiting until node " + node.id() + " serves clients")
+                .or(() -> planner.source().groups().stream()
+                        .filter(group -> group.partitions() > 0
+                                && dataGroups
+                                        .locations()
+                                        .leader(group.placement().group())
+                                        .isEmpty())
+                        .findFirst()
+                        .map(group -> "waiting for a leader of " + group.name()))
                 .or(() -> Optional.of("returning the votes to the survivors")
                         .filter(_ -> votes.predicted(metadata.membership()).size()
                                 < metadata.standbys().size()));

@@ -155,7 +155,8 @@ public final class RecoveryAnswers {
                 new RaftMember(metadata.nodeId(), registry.self().address()),
                 registry.identity().epoch(),
                 restarting,
-                condition.get().serving(),
+                condition.get().serving()
+                        && groups.data().stream().filter(RaftReplica::leads).allMatch(this::hasItsPartitions),
                 members.getOrDefault(true, List.of()),
                 members.getOrDefault(false, List.of()),
                 pollers(),
@@ -170,6 +171,12 @@ public final class RecoveryAnswers {
                                                 == (image.control().isGivenUp(step.from()) ? step.to() : step.from())))
                         .toList(),
                 damaged(image));
+    }
+
+    private boolean hasItsPartitions(DataGroupMember group) {
+        return groups.image()
+                .partitionsOf(group.number())
+                .allMatch(group.machine().image()::has);
     }
 
     /** The number of partitions that are lost with a data group. */

@@ -185,6 +185,12 @@ public interface ReplicaStore extends LogStore {
      */
     void keepTruncated(boolean keep);
 
+    /**
+     * Notes that logs may end with records that were copied from a node that no longer answers, and that no Raft log
+     * here has.
+     */
+    void copyInterrupted() throws IOException;
+
     /** Sets when removed logs and ends of logs may leave the disk. */
     void follow(RemovalRule rule);
 }

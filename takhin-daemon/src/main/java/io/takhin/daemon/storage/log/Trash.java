@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * the {@link RemovalRule} then calls them spare. The names tell the next process which is which:
  *
  * <pre>
- * [n].[name]                             deleted
+ * deleted-[name].[n]                     what was deleted
  * copy-[topic]-[p].[topicId].[n]/        records of a partition
  * stray-[topic]-[p].[topicId].[n]/       the same, kept for at least a day
  * stray-[name].[n]                       other files that are kept for at least a day
@@ -49,6 +49,7 @@ public final class Trash {
     private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
     private static final String COPY = "copy-";
     private static final String KEPT = "stray-";
+    private static final String INTERRUPTED = COPY + "interrupted";
     private static final Pattern OF_PARTITION = Pattern.compile("-(\\d{1,9})\\.([\\w-]{22})\\.\\d+$");
     private static final String LAST_COPY = "they may be the last copy";
     private static final long KEPT_MS = Duration.ofDays(1).toMillis();
@@ -60,6 +61,9 @@ public final class Trash {
     private final Time time;
     private final AtomicLong count = new AtomicLong();
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
+
+    /** The latest copy of the end of each truncated file. */
+    private final Map<Path, Path> tails = new ConcurrentHashMap<>();
 
     /** Until when all removed records are kept, on the monotonic clock. */
     private volatile long keepUntilNanos;
@@ -87,6 +91,9 @@ public final class Trash {
                                 .toMillis();
                 schedule(entry, is(KEPT, entry) ? Math.clamp(KEPT_MS - ageMs, 0, KEPT_MS) : 0);
             }
+        }
+        if (entries.containsKey(directory.resolve(INTERRUPTED))) {
+            follow(RemovalRule.always(Need.IN_DOUBT));
         }
     }
 
@@ -116,7 +123,7 @@ public final class Trash {
 
     /** Deletes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
     public Path take(Path victim, long delayMs) throws IOException {
-        var target = free(n -> n + "." + shortName(victim));
+        var target = free(n -> "deleted-" + shortName(victim) + "." + n);
         try {
             schedule(Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), delayMs);
         } catch (IOException e) {
@@ -164,6 +171,32 @@ public final class Trash {
             throw e;
         }
         added(file, target, 0);
+        // A repair on a full disk writes and removes the same batches in each attempt.
+        var copy = target.resolve(file.getFileName());
+        var earlier = tails.put(file, copy);
+        if (earlier != null && Files.exists(earlier)) {
+            long same = Files.mismatch(earlier, copy);
+            if (same < 0 || same == Files.size(copy)) {
+                tails.put(file, earlier);
+                delete(target);
+            } else if (same == Files.size(earlier)) {
+                delete(Objects.requireNonNull(earlier.getParent()));
+            }
+        }
+    }
+
+    private void delete(Path entry) throws IOException {
+        entries.remove(entry);
+        DurableFiles.deleteTree(entry);
+    }
+
+    /**
+     * Notes that logs may end with records of a node that is lost, so that a start keeps the ends that it truncates.
+     */
+    public void copyInterrupted() throws IOException {
+        schedule(
+                Files.createDirectories(directory.resolve(INTERRUPTED)),
+                Duration.ofMinutes(1).toMillis());
     }
 
     /** Removes a file or directory that an operator may still want, and keeps it for a day. Does not sync. */
@@ -265,8 +298,17 @@ public final class Trash {
         return copies;
     }
 
+    /** The directories of a whole topic that were given to {@link #keep}. */
+    public List<Path> keptOf(TopicId topic) {
+        return entries.keySet().stream()
+                .filter(entry -> is(KEPT + topic + ".", entry))
+                .sorted()
+                .toList();
+    }
+
     /** Deletes the entries whose delay is over, unless the rule keeps them. One thread at a time calls it. */
     public void deleteDue() {
+        tails.values().removeIf(copy -> !entries.containsKey(copy.getParent()));
         entries.forEach((path, entry) -> {
             boolean due = time.nanoseconds() - entry.dueNanos >= 0;
             var need = Need.SPARE;
@@ -275,9 +317,8 @@ public final class Trash {
             }
             try {
                 if (need == Need.SPARE && due) {
-                    DurableFiles.deleteTree(path);
-                    entries.remove(path);
-                } else if (need == Need.KEPT && is(COPY, path)) {
+                    delete(path);
+                } else if (need == Need.KEPT && is(COPY, path) && entry.partition != null) {
                     var name = String.valueOf(path.getFileName()).substring(COPY.length());
                     kept(path, Files.move(path, free(n -> KEPT + name.replaceFirst("\\d+$", "") + n)), LAST_COPY);
                     entries.remove(path);

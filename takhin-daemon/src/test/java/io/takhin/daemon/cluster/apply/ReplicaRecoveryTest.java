@@ -221,11 +221,16 @@ class ReplicaRecoveryTest {
         assertFalse(log.isCompacted());
     }
 
-    @Test
-    void aPartitionThatIsAddedAgainLeavesTheForgottenRecordsInTheTrash() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartitionThatIsAddedAgainLeavesTheForgottenRecordsInTheTrash(boolean unopened) throws IOException {
         // Given
         var node = node("a");
         node.append(GOOD, Records.batch("last copy"));
+        if (unopened) {
+            node.replicas.store().close();
+            node = new Node("a");
+        }
         node.replicas.store().follow(RemovalRule.always(RemovalRule.Need.KEPT));
         var again = new HandoverStep(0, 1, List.of(GOOD), 1000, true).handedOver(TOPIC, 1);
 

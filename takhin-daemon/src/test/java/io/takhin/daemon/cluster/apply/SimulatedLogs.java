@@ -58,6 +58,13 @@ public final class SimulatedLogs implements ReplicaStore {
         return found;
     }
 
+    @Override
+    public void copyInterrupted() throws IOException {
+        if (disk.trash().isPresent()) {
+            disk.trash().get().real().copyInterrupted();
+        }
+    }
+
     private void removeFile(PartitionId id) {
         var file = disk.files().remove(id);
         if (file != null) {

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.admin.cluster.ClusterRecover;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.cluster.apply.SimulatedFile;
 import io.takhin.daemon.cluster.apply.SimulatedTrash;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.port.NewTopic;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,9 @@ class LastCopiesTest {
         // Given
         var clients = form(logs);
         move();
+        if (loop.random().nextInt(3) == 0) {
+            letANodeCatchUp();
+        }
         var survivors = loseNodes();
         clients.noteLosses();
         var plan = commands.planRecovery(loop.any(survivors));
@@ -76,6 +81,7 @@ class LastCopiesTest {
         commands.recover(loop.any(survivors), () -> loop.random().nextInt(6) == 0);
         pauseAndRestart(survivors);
         commands.recover(loop.any(survivors), () -> false);
+        loop.check(!commands.errors().containsKey("recover"), () -> "the recovery does not end: " + commands.errors());
         pauseAndRestart(survivors);
         cluster.outside().pass(Duration.ofSeconds(10));
 
@@ -142,6 +148,22 @@ class LastCopiesTest {
                 default -> commands.setReplicationFactor("orders", 1);
             }
             cluster.outside().pass(loop.between(0, loop.any(List.of(500, 3_000, 10_000))));
+        }
+    }
+
+    /** Returns when a node that was down has just got its first records. */
+    private void letANodeCatchUp() {
+        var machine = loop.any(cluster.members());
+        machine.kill();
+        cluster.outside().pass(Duration.ofSeconds(12));
+        LongSupplier ends = () -> cluster.partitions().stream()
+                .flatMap(id -> machine.disk().file(id).stream())
+                .mapToLong(SimulatedFile::end)
+                .sum();
+        long before = ends.getAsLong();
+        machine.start();
+        for (int ms = 0; ms < 5_000 && ends.getAsLong() <= before; ms++) {
+            cluster.outside().pass(Duration.ofMillis(1));
         }
     }
 
