@@ -64,7 +64,7 @@ public enum Problem {
             Subject.RAFT_GROUP,
             Effect.DELAYS_RESTARTS,
             "A data group has lost the majority of its replicas, so its partitions are unavailable.",
-            "Start the nodes that the message names; run takhin recover only if their disks are lost."),
+            "Start any nodes that the message names; run takhin recover only if their disks are lost."),
     RAFT_LOG_INCOMPLETE(
             Subject.RAFT_GROUP,
             Effect.DELAYS_RESTARTS,
@@ -100,7 +100,7 @@ public enum Problem {
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,
             "Partitions have fewer replicas in sync than their replication factor.",
-            "Start the nodes that are down; takhin wait in-sync then waits for the replicas."),
+            "Start any nodes that are down; takhin wait in-sync then waits for the replicas."),
     REPLICA_OFFLINE(
             Subject.PARTITION,
             Effect.YIELDS_LEADERSHIP,

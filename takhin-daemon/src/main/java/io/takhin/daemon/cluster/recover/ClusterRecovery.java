@@ -184,7 +184,10 @@ public record ClusterRecovery(
         boolean known = accepted.lostNodes().contains(String.valueOf(id)) && !planner.hasQuorum();
         long moreMs = accepted.survivors().contains(String.valueOf(id)) ? RESTART_TIME.toMillis() : 0;
         return !known && surveys.remainingSilenceMs(id, planner.isBetweenEpochs()) + moreMs > 0
-                ? Optional.of("waiting whether node " + id + " answers")
+                ? Optional.of("waiting whether node " + id + " answers"
+                        + (moreMs > 0
+                                ? " within " + RESTART_TIME.toSeconds() + " s; start it if it still has its disk"
+                                : ""))
                 : Optional.empty();
     }
 
