@@ -305,8 +305,11 @@ public final class Replicas {
                 topic.partitions().forEach(owners::remove);
                 holders.remove(topic.id());
                 // Also if the metadata lacks the topic, since a recovery may have lost its creation.
+                store.remove(topic, topic.partitions().toList());
                 store.remove(topic, store.stored(topic));
-                store.delete(topic);
+                if (store.stored(topic).isEmpty()) {
+                    store.delete(topic);
+                }
             } else {
                 store.remove(topic, partitions);
             }

@@ -103,7 +103,11 @@ final class SnapshotInstaller {
             new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
             LogEffects.refuseLost(replicas.log(id), target.partition(id));
         } catch (CatchUp.UnreachableException e) {
-            replicas.store().copyInterrupted();
+            try {
+                replicas.store().copyInterrupted();
+            } catch (IOException unnoted) {
+                e.addSuppressed(unnoted);
+            }
             throw e;
         } catch (IOException | RuntimeException e) {
             replicas.offline().fail(id, e);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * What a node reports to a recovery. It needs no leader for that.
  *
  * @param restarting whether it has stored its part in a recovery, and has not carried it out yet
- * @param serving whether it serves clients, with all partitions of the data groups that it leads
+ * @param serving whether it serves clients, with all topics of the data groups that it leads
  * @param voters the voters and standbys according to its metadata log
  * @param pollers the nodes that have requested its status lately, and so take it for a member
  * @param logs the end of each of its Raft logs, by the name of the Raft group

@@ -156,7 +156,7 @@ public final class RecoveryAnswers {
                 registry.identity().epoch(),
                 restarting,
                 condition.get().serving()
-                        && groups.data().stream().filter(RaftReplica::leads).allMatch(this::hasItsPartitions),
+                        && groups.data().stream().filter(RaftReplica::leads).allMatch(this::hasItsTopics),
                 members.getOrDefault(true, List.of()),
                 members.getOrDefault(false, List.of()),
                 pollers(),
@@ -173,10 +173,11 @@ public final class RecoveryAnswers {
                 damaged(image));
     }
 
-    private boolean hasItsPartitions(DataGroupMember group) {
+    private boolean hasItsTopics(DataGroupMember group) {
+        var image = group.machine().image();
         return groups.image()
                 .partitionsOf(group.number())
-                .allMatch(group.machine().image()::has);
+                .allMatch(id -> image.topic(id.topicId()).isPresent());
     }
 
     /** The number of partitions that are lost with a data group. */

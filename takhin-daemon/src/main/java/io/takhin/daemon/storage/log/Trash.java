@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
@@ -62,7 +63,7 @@ public final class Trash {
     private final AtomicLong count = new AtomicLong();
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
-    /** The latest copy of the end of each truncated file. */
+    /** The latest entry with the end of each truncated file. */
     private final Map<Path, Path> tails = new ConcurrentHashMap<>();
 
     /** Until when all removed records are kept, on the monotonic clock. */
@@ -171,17 +172,26 @@ public final class Trash {
             throw e;
         }
         added(file, target, 0);
-        // A repair on a full disk writes and removes the same batches in each attempt.
-        var copy = target.resolve(file.getFileName());
-        var earlier = tails.put(file, copy);
-        if (earlier != null && Files.exists(earlier)) {
-            long same = Files.mismatch(earlier, copy);
-            if (same < 0 || same == Files.size(copy)) {
-                tails.put(file, earlier);
-                delete(target);
-            } else if (same == Files.size(earlier)) {
-                delete(Objects.requireNonNull(earlier.getParent()));
-            }
+        try {
+            dropRepeated(file, target);
+        } catch (NoSuchFileException e) {
+            LOG.atDebug().setCause(e).log("A copy has expired while it was compared");
+        }
+    }
+
+    /** A repair on a full disk writes and removes the same batches in each attempt, so only the longest copy stays. */
+    private void dropRepeated(Path file, Path entry) throws IOException {
+        var earlier = tails.put(file, entry);
+        if (earlier == null || is(KEPT, earlier) != is(KEPT, entry)) {
+            return;
+        }
+        var name = file.getFileName();
+        long same = Files.mismatch(earlier.resolve(name), entry.resolve(name));
+        if (same < 0 || same == Files.size(earlier.resolve(name))) {
+            delete(earlier);
+        } else if (same == Files.size(entry.resolve(name))) {
+            tails.put(file, earlier);
+            delete(entry);
         }
     }
 
@@ -308,7 +318,7 @@ public final class Trash {
 
     /** Deletes the entries whose delay is over, unless the rule keeps them. One thread at a time calls it. */
     public void deleteDue() {
-        tails.values().removeIf(copy -> !entries.containsKey(copy.getParent()));
+        tails.values().retainAll(entries.keySet());
         entries.forEach((path, entry) -> {
             boolean due = time.nanoseconds() - entry.dueNanos >= 0;
             var need = Need.SPARE;
