@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -25,6 +26,10 @@ final class EventLoop {
     }
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
+
+    /** Those of the present event. Only the carrier prints, see {@link NodeLogs}. */
+    private final List<String> notes = new ArrayList<>();
+
     private final Random random;
     private final boolean verbose;
     private long nowNanos = 1;
@@ -72,15 +77,19 @@ final class EventLoop {
 
     /** Runs events until a condition holds; throws the first failure. */
     void runUntil(BooleanSupplier ended) {
-        while (failure == null && !ended.getAsBoolean()) {
-            var event = events.remove();
-            nowNanos = event.atNanos;
-            fingerprint = 31 * fingerprint + nowNanos + event.number;
-            running = event.process.name();
-            try {
-                event.process.run(event.action);
-            } catch (RuntimeException | AssertionError e) {
-                fail(e.toString(), e);
+        try (var _ = new NodeLogs(this, verbose)) {
+            while (failure == null && !ended.getAsBoolean()) {
+                var event = events.remove();
+                nowNanos = event.atNanos;
+                fingerprint = 31 * fingerprint + nowNanos + event.number;
+                running = event.process.name();
+                try {
+                    event.process.run(event.action);
+                } catch (RuntimeException | AssertionError e) {
+                    fail(e.toString(), e);
+                }
+                notes.forEach(System.out::println);
+                notes.clear();
             }
         }
         if (failure != null) {
@@ -104,7 +113,7 @@ final class EventLoop {
     /** Adds a line to the story of a single seed. */
     void note(String text) {
         if (verbose) {
-            System.out.printf("%8.3f %-8s %s%n", nowNanos / 1e9, running, text);
+            notes.add("%8.3f %-8s %s".formatted(nowNanos / 1e9, running, text));
         }
     }
 }

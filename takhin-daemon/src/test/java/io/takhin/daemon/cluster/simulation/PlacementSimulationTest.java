@@ -2,15 +2,9 @@ package io.takhin.daemon.cluster.simulation;
 
 import static org.junit.jupiter.api.Assertions.*;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxy;
-import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.takhin.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Clusters of real backends on virtual time, with a simulated network, disks and Raft. {@link Scenario} describes what
@@ -85,47 +78,13 @@ class PlacementSimulationTest {
     private SimulatedCluster simulate(long seed, PlantedBug bug, Duration timeMax, boolean verbose) {
         var loop = new EventLoop(seed, verbose);
         var cluster = new SimulatedCluster(loop, directory.resolve("run-" + runs++), bug);
-        var logger = (Logger) LoggerFactory.getLogger("io.takhin");
-        var level = logger.getLevel();
-        var appender = new NodeLogs(loop);
-        appender.start();
-        logger.addAppender(appender);
-        logger.setAdditive(false);
-        logger.setLevel(verbose ? Level.INFO : Level.ERROR);
+
         try {
             new Scenario(cluster).run(timeMax);
             cluster.counts().put("virtual seconds", (int) (loop.nowMs() / 1000));
             return cluster;
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "\n" + cluster, e.getCause());
-        } finally {
-            logger.detachAppender(appender);
-            logger.setAdditive(true);
-            logger.setLevel(level);
-        }
-    }
-
-    /**
-     * Passes the logs of the nodes to the simulation, and fails it for the unchecked exceptions that nodes catch and
-     * log.
-     */
-    private static final class NodeLogs extends UnsynchronizedAppenderBase<ILoggingEvent> {
-
-        private final EventLoop loop;
-
-        NodeLogs(EventLoop loop) {
-            this.loop = loop;
-        }
-
-        @Override
-        protected void append(ILoggingEvent event) {
-            var cause = event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
-            var text = event.getFormattedMessage() + " " + Objects.requireNonNullElse(event.getKeyValuePairs(), "")
-                    + (cause == null ? "" : " " + cause);
-            loop.note(text);
-            if (event.getLevel() == Level.ERROR && cause instanceof RuntimeException) {
-                loop.fail("a node has a bug: " + text, cause);
-            }
         }
     }
 }
