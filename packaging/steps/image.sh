@@ -21,6 +21,9 @@ link_runtime() {
 build_launcher() {
   say 'building the launcher'
   make -s -C "$packaging/launcher" OUT="$work/launcher" all
+  local glibc
+  glibc=$(grep -rahoE 'GLIBC_2\.[0-9]+' "$work/launcher" | sort -V | tail -1)
+  ((${glibc#*.} <= 34)) || die "the launcher needs $glibc, but the packages are for glibc 2.34"
 }
 
 # The list of files that the launcher checks at each start, in class path order: the jars that every command loads come first.
