@@ -48,12 +48,12 @@ groups:
           description: 'takhin health shows the cause.'
 
       - alert: TakhinRaftGroupWithoutLeader
-        expr: 'max by (job, group) (takhin_raft_has_leader) == 0'
+        expr: 'max by (job, raft_group) (takhin_raft_has_leader) == 0'
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: 'Raft group {{ $labels.group }} has no leader: its partitions take no records.'
+          summary: 'Raft group {{ $labels.raft_group }} has no leader: its partitions take no records.'
           description: 'Start the nodes that are down; takhin health shows how many are needed.'
 
       - alert: TakhinReplicaOffline
@@ -107,7 +107,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Node {{ $labels.follower }} lags {{ $value }} entries behind in Raft group {{ $labels.group }}.'
+          summary: 'Node {{ $labels.follower }} lags {{ $value }} entries behind in Raft group {{ $labels.raft_group }}.'
           description: 'Check that the node runs, its disk and its network.'
 
       - alert: TakhinSnapshotOverdue
@@ -116,7 +116,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Raft group {{ $labels.group }} on {{ $labels.instance }} writes no snapshots: its Raft log grows.'
+          summary: 'Raft group {{ $labels.raft_group }} on {{ $labels.instance }} writes no snapshots: its Raft log grows.'
           description: 'Search the node''s log for "snapshot"; offline replicas delay them as well.'
 
       - alert: TakhinConsumerLags

@@ -51,7 +51,7 @@ final class TopText {
             .right("LAG", topic -> lag(topic.lag()));
 
     private static final Table<Group> GROUPS = new Table<Group>()
-            .left("GROUP", Group::name)
+            .left("RAFT GROUP", Group::name)
             .left("LEADER", group -> Objects.requireNonNullElse(group.leader(), "none"))
             .right("TERM", Group::term)
             .right("COMMITTED", Group::commitIndex)

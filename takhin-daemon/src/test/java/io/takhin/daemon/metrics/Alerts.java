@@ -43,18 +43,18 @@ final class Alerts {
             series(Metric.READY, "", "1x120"),
             series(Metric.PROBLEM, "code=\"link-down\",severity=\"warning\"", "0x120"),
             series(Metric.PROBE_SUCCESS, "check=\"write\"", "1x120"),
-            series(Metric.RAFT_HAS_LEADER, "group=\"data-0\"", "1x120"),
+            series(Metric.RAFT_HAS_LEADER, "raft_group=\"data-0\"", "1x120"),
             series(Metric.REPLICAS_OFFLINE, "cause=\"damaged\"", "0x120"),
             series(Metric.REPLICAS_REPAIRED, "", "3x120"),
             series(Metric.BACKUP_AGE, "", "45x120"),
             series(Metric.MIRROR_CURRENT, "mirror=\"old\",topic=\"orders\"", "1x120"),
             series(Metric.BACKUP_REHEARSED, "", "0+60x120"),
-            series(Metric.RAFT_FOLLOWER_LAG, "group=\"data-0\",follower=\"2\"", "20x120"),
-            series(Metric.RAFT_SNAPSHOT, "group=\"data-0\"", "0+60x120"),
-            series(Metric.RAFT_APPLIED_INDEX, "group=\"data-0\"", "0+100x120"),
+            series(Metric.RAFT_FOLLOWER_LAG, "raft_group=\"data-0\",follower=\"2\"", "20x120"),
+            series(Metric.RAFT_SNAPSHOT, "raft_group=\"data-0\"", "0+60x120"),
+            series(Metric.RAFT_APPLIED_INDEX, "raft_group=\"data-0\"", "0+100x120"),
             // Without new entries there is nothing to write a snapshot of.
-            series(Metric.RAFT_SNAPSHOT, "group=\"data-1\"", "0x120"),
-            series(Metric.RAFT_APPLIED_INDEX, "group=\"data-1\"", "100x120"),
+            series(Metric.RAFT_SNAPSHOT, "raft_group=\"data-1\"", "0x120"),
+            series(Metric.RAFT_APPLIED_INDEX, "raft_group=\"data-1\"", "100x120"),
             series(Metric.LAG_SECONDS, "group=\"billing\",topic=\"orders\"", "5x120"),
             series(Metric.DISK_FREE, "", "500x120"),
             series(Metric.DISK_RESERVE, "", "50x120"),
@@ -124,12 +124,12 @@ final class Alerts {
                 new Alert(
                         "TakhinRaftGroupWithoutLeader",
                         "critical",
-                        "max by (job, group) (" + Metric.RAFT_HAS_LEADER.id() + ")",
+                        "max by (job, raft_group) (" + Metric.RAFT_HAS_LEADER.id() + ")",
                         "== 0",
                         "1m",
-                        "Raft group {{ $labels.group }} has no leader: its partitions take no records.",
+                        "Raft group {{ $labels.raft_group }} has no leader: its partitions take no records.",
                         "Start the nodes that are down; takhin health shows how many are needed.",
-                        List.of(series(Metric.RAFT_HAS_LEADER, "group=\"data-0\"", "0x120"))),
+                        List.of(series(Metric.RAFT_HAS_LEADER, "raft_group=\"data-0\"", "0x120"))),
                 new Alert(
                         "TakhinReplicaOffline",
                         "critical",
@@ -181,10 +181,10 @@ final class Alerts {
                         Metric.RAFT_FOLLOWER_LAG.id(),
                         "> 10000",
                         "10m",
-                        "Node {{ $labels.follower }} lags {{ $value }} entries behind in Raft group {{ $labels.group"
-                                + " }}.",
+                        "Node {{ $labels.follower }} lags {{ $value }} entries behind in Raft group {{"
+                                + " $labels.raft_group }}.",
                         "Check that the node runs, its disk and its network.",
-                        List.of(series(Metric.RAFT_FOLLOWER_LAG, "group=\"data-0\",follower=\"2\"", "20000x120"))),
+                        List.of(series(Metric.RAFT_FOLLOWER_LAG, "raft_group=\"data-0\",follower=\"2\"", "20000x120"))),
                 new Alert(
                         "TakhinSnapshotOverdue",
                         "warning",
@@ -192,12 +192,12 @@ final class Alerts {
                                 + "[10m]) > bool 0)",
                         "> 3600",
                         "15m",
-                        "Raft group {{ $labels.group }} on {{ $labels.instance }} writes no snapshots: its Raft log"
-                                + " grows.",
+                        "Raft group {{ $labels.raft_group }} on {{ $labels.instance }} writes no snapshots: its Raft"
+                                + " log grows.",
                         "Search the node's log for \"snapshot\"; offline replicas delay them as well.",
                         List.of(
-                                series(Metric.RAFT_SNAPSHOT, "group=\"data-0\"", "0x120"),
-                                series(Metric.RAFT_APPLIED_INDEX, "group=\"data-0\"", "0+100x120"))),
+                                series(Metric.RAFT_SNAPSHOT, "raft_group=\"data-0\"", "0x120"),
+                                series(Metric.RAFT_APPLIED_INDEX, "raft_group=\"data-0\"", "0+100x120"))),
                 new Alert(
                         "TakhinConsumerLags",
                         "warning",

@@ -85,13 +85,13 @@ final class Panels {
                         Subject.REPLICATION,
                         "Follower lag in entries",
                         "short",
-                        "{{group}} node {{follower}}",
-                        "max by (group, follower) (" + of(Metric.RAFT_FOLLOWER_LAG) + ")"),
+                        "{{raft_group}} node {{follower}}",
+                        "max by (raft_group, follower) (" + of(Metric.RAFT_FOLLOWER_LAG) + ")"),
                 new Panel(
                         Subject.REPLICATION,
                         "Time since the last snapshot",
                         "s",
-                        "{{instance}} {{group}}",
+                        "{{instance}} {{raft_group}}",
                         "time() - " + of(Metric.RAFT_SNAPSHOT)),
                 new Panel(
                         Subject.DISK,
