@@ -11,7 +11,7 @@ final class ForeignCommands {
 
     /** Regular expressions for the start of a line. The first match counts. */
     private static final List<Map.Entry<String, String>> COMMANDS = List.of(
-            Map.entry("cluster partitions unsafe-recover|(kafka-)?leader-election .*unclean|debug recover", "recover"),
+            Map.entry("cluster partitions unsafe-recover|leader-election .*unclean|debug recover", "recover"),
             Map.entry(NODE + " (add|join|promote)|join|add-(server|node|controller)", "add-voter"),
             Map.entry(NODE + " (remove(-peer)?|rm|delete|decommission)|(force-)?leave", "remove-server"),
             Map.entry("remove-(voter|node|controller)|decommission", "remove-server"),
@@ -42,7 +42,7 @@ final class ForeignCommands {
 
     /** The command for the words of a line that takhin does not know. */
     static Optional<String> meant(List<String> words) {
-        var line = String.join(" ", words);
+        var line = String.join(" ", words).replaceFirst("^kafka-([a-z-]+)(\\.sh)?", "$1");
         return COMMANDS.stream()
                 .filter(command -> line.matches("(" + command.getKey() + ")( .*)?"))
                 .map(command -> "takhin " + command.getValue())

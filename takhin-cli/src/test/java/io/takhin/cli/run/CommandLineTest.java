@@ -338,6 +338,8 @@ class CommandLineTest {
         "move-leader 2, leader transfer",
         "server drain 2, node drain",
         "status, health",
+        "kafka-console-producer.sh --topic t, produce",
+        "kafka-consumer-groups --list, group list",
         "endpoint health, health",
         "cluster status, health",
         "acl delete, acl allow --remove",
