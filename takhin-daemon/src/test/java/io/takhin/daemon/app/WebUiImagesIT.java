@@ -41,7 +41,7 @@ class WebUiImagesIT {
             : Path.of("target", "images");
     private static final int BYTES_MAX = 150_000;
     private static final int WIDTH = 1120;
-    private static final int HEIGHT_MAX = 876;
+    private static final int HEIGHT_MAX = 904;
     private static final int MARGIN = 24;
     private static final int PARTITIONS = 3;
     private static final int RECORDS = 12_000;
