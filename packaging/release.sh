@@ -27,11 +27,11 @@ grep -q '^## \[Unreleased\]$' CHANGELOG.md || die 'CHANGELOG.md has no section [
 set_version() {
   sed -i "/<artifactId>takhin<\/artifactId>/{n;s:>[^<]*<:>$1<:}" pom.xml ./*/pom.xml
   sed -i "s:<takhin.version>[^<]*:<takhin.version>$1:" examples/*/pom.xml
-  sed -i "s:<version>[^<]*:<version>$1:" docs/testing.md
 }
 
 say "setting version $version"
 set_version "$version"
+sed -i "s:<version>[^<]*:<version>$version:" docs/testing.md
 sed -i "s|\(<project.build.outputTimestamp>\)[^<]*|\1$(date -u +%FT00:00:00Z)|" pom.xml
 sed -Ei "s/^(version: |appVersion: \")[0-9.]+/\1$version/" packaging/kubernetes/takhin/Chart.yaml
 git grep -lE 'takhin:[0-9]+\.[0-9]+\.[0-9]+' docs packaging | xargs sed -Ei "s/takhin:[0-9]+\.[0-9]+\.[0-9]+/takhin:$version/"

@@ -45,6 +45,9 @@ jobs:
       - run: sudo --preserve-env=JAVA_HOME packaging/build.sh ${{ github.ref_type == 'tag' && '--release' || '--fast' }} all rpm oci
       - run: sudo packaging/test/install.sh
       - run: packaging/test/compose.sh
+      - run: >-
+          sudo --preserve-env=JAVA_HOME mvn -B verify -pl takhin-testcontainers -am -Dtakhin.image=takhin:tested
+          -Dit.test=TakhinContainerIT -Dfailsafe.failIfNoSpecifiedTests=false
       - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@v4
         with: {name: "${{ matrix.runner }}", path: target/dist}

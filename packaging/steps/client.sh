@@ -10,9 +10,8 @@ build_client() {
     cp "$work/jars/$artifact"-[0-9]*.jar "$tree/lib"
   done <"$packaging/client/jars.txt"
   cp "$packaging/client/takhin" "$tree/bin"
-  # This option names the selector of Linux; on other systems Java chooses.
   cp "$packaging/jvm/cli.jvm" "$tree/lib/cli.jvm"
-  cp "$root/LICENSE" "$tree/legal"
+  cp -r "$app/legal/." "$tree/legal"
   copy_extras "$tree/share/man" "$tree/share/completions"
   stamp "$tree"
   tar -C "$work/client" --format=ustar --sort=name --owner=0 --group=0 --numeric-owner -cf - "takhin-client-$version" |

@@ -17,6 +17,10 @@ if [[ $(uname -m) == x86_64 ]]; then
   helm/helm lint --strict --quiet "$chart"
   helm/helm template takhin "$chart" | diff "$root/packaging/kubernetes/takhin.yaml" - ||
     { echo 'packaging/kubernetes/takhin.yaml is stale; regenerate it: helm template takhin packaging/kubernetes/takhin' >&2; exit 1; }
+  helm/helm template takhin "$chart" --set replicas=1,initialVoters=1 >/dev/null
+  for wrong in replicas=1 replicas=many replica=3; do
+    ! helm/helm template takhin "$chart" --set $wrong &>/dev/null || { echo "the chart accepts $wrong" >&2; exit 1; }
+  done
 fi
 
 # As literals in TypeScript, JSON values are also checked for unknown members.
