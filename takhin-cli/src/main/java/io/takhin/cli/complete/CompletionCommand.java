@@ -24,7 +24,7 @@ public record CompletionCommand(Supplier<Catalogue> catalogue) implements Comman
     public Description description() {
         return Description.of("completion", "print the completion script of a shell")
                 .details("Packages install these scripts. They complete commands, options, and the topics, consumer"
-                        + " groups, users and servers of the cluster. These names are listed at the first TAB, and"
+                        + " groups, users and nodes of the cluster. These names are listed at the first TAB, and"
                         + " cached for a minute; see FILES in takhin(1).")
                 .arguments(SHELL)
                 .example("eval \"$(takhin completion bash)\"", "in ~/.bashrc")

@@ -3,12 +3,12 @@ package io.takhin.cli.member;
 import io.takhin.common.json.Doc;
 import java.util.List;
 
-@Doc("Members that were pruned.")
+@Doc("Nodes that were pruned.")
 public record PruneResult(
         @Doc("Whether this was a dry run.") boolean dryRun,
 
-        @Doc("The ids of the members that were removed, or would be.")
+        @Doc("The ids of the nodes that were removed, or would be.")
         List<String> dead,
 
-        @Doc("The ids of unreachable members that were kept, because too few voters would be left.")
+        @Doc("The ids of unreachable nodes that were kept, because too few voters would be left.")
         List<String> kept) {}

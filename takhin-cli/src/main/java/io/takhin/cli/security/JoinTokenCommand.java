@@ -32,7 +32,7 @@ public record JoinTokenCommand(Clients clients) implements Command {
     public Description description() {
         return Description.of("security join-token", "create a token for a new node to join")
                 .details("The token admits one node, once, within an hour. On the new machine run: takhin serve --id ID"
-                        + " --raft HOST:PORT --kafka HOST:PORT --join-file FILE, with the members' settings in"
+                        + " --raft HOST:PORT --kafka HOST:PORT --join-file FILE, with the other nodes' settings in"
                         + " section kafka. The cluster then adds the node by itself, or refuses it if its"
                         + " listeners differ.")
                 .arguments(ID)
@@ -56,8 +56,8 @@ public record JoinTokenCommand(Clients clients) implements Command {
             invocation.note("valid until " + reply.expiresAt());
             if (JoinTicket.parse(reply.token()).members().stream()
                     .allMatch(member -> HostPort.parse(member).isLoopback())) {
-                invocation.note("the members listen only on loopback addresses, so the node can join only on their"
-                        + " machine; for others, set raft.listen on each member");
+                invocation.note("the other nodes listen only on loopback addresses, so the node can join only on their"
+                        + " machine; for others, set raft.listen on each of them");
             }
         }
     }

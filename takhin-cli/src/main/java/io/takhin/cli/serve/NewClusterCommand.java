@@ -14,7 +14,7 @@ public final class NewClusterCommand implements Command {
     public Description description() {
         return Description.of("security new-cluster", "create the key of a new cluster")
                 .details("Prints the cluster's id, its certificate authority and the CA's private key. Does not"
-                        + " connect to any server. Copy the file to each initial voter and start it with"
+                        + " connect to any node. Copy the file to each initial voter and start it with"
                         + " --cluster-key-file. Delete it when the cluster has a leader.")
                 .example("takhin security new-cluster > cluster.pem", "a key that only you can read")
                 .build();

@@ -248,7 +248,7 @@ public final class AdminMethods {
             NodeList.Request.class,
             NodeList.Reply.class,
             READ,
-            "Lists the members with role and lag, and a membership change in progress.");
+            "Lists the nodes with role and lag, and a membership change in progress.");
 
     public static final AdminMethod<NodeAdd.Request, MembershipReply> NODE_ADD = new AdminMethod<>(
             "node.add",

@@ -9,7 +9,7 @@ import java.util.List;
 public record RaftConfig(
         @Setting("false")
         @Doc("Whether this node belongs to a cluster, which replicates records by Raft. Implied by --raft, by"
-                + " initialVoters, and by the data directory of a cluster member.")
+                + " initialVoters, and by the data directory of a node in a cluster.")
         boolean enabled,
 
         @Setting("127.0.0.1:7000") @Doc("Listen address for other nodes.")
@@ -22,8 +22,8 @@ public record RaftConfig(
 
         @Setting("")
         @Doc("The voters of a new cluster, each ID@HOST:PORT, the same list on all of them. Used only for a new data"
-            + " directory; later the cluster stores its members. A node that is not in the list joins them if it has"
-            + " security.clusterKeyFile.")
+                + " directory; later the cluster stores its nodes. A node that is not in the list joins them if it has"
+                + " security.clusterKeyFile.")
         List<String> initialVoters,
 
         @Setting(value = "0", min = "0", max = "64")

@@ -322,7 +322,8 @@ final class Daemon implements AutoCloseable {
             return true;
         }
         backend.state("the node is waiting to be added to a cluster: run takhin add-voter "
-                + configuration.node().id() + " " + new RaftNodeConfig(configuration).waitsAt() + " against a member");
+                + configuration.node().id() + " " + new RaftNodeConfig(configuration).waitsAt()
+                + " against the cluster");
         return consensus.await(directory.path(), closing, backend::state);
     }
 

@@ -198,7 +198,7 @@ record ClusterStatus(
     private String notReady() {
         if (groups.metadata().members().isEmpty()) {
             return "the node is waiting to be added to a cluster: run takhin add-voter " + options.nodeId() + " "
-                    + options.raft() + " against a member";
+                    + options.raft() + " against the cluster";
         }
         var leaderless = groups.all()
                 .filter(group ->

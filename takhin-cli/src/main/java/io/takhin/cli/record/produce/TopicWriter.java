@@ -170,7 +170,7 @@ final class TopicWriter implements AutoCloseable {
         stream = next;
         if (next.opened().producerId() != opened.producerId()
                 || next.opened().producerEpoch() != opened.producerEpoch()) {
-            throw unknown("the connection was lost and the server no longer knows this producer");
+            throw unknown("the connection was lost and the cluster no longer knows this producer");
         }
         for (var batch : inFlight.all()) {
             next.send(batch.ticket(), batch.partition(), ByteBuffer.wrap(batch.bytes()));

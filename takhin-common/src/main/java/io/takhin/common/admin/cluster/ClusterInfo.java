@@ -17,7 +17,7 @@ public record ClusterInfo(
 
         @Doc("Whether records are replicated by Raft.") boolean consensus,
         @Doc("Whether the answering node is ready.") boolean ready,
-        @Doc("The members.") List<NodeInfo> nodes,
+        @Doc("The nodes.") List<NodeInfo> nodes,
         @Doc("The number of topics, without internal ones.") int topics,
         @Doc("The number of their partitions.") int partitions,
 

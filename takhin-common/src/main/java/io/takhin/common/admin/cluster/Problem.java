@@ -12,7 +12,7 @@ public enum Problem {
     NODE_DOWN(
             Subject.NODE,
             Effect.DELAYS_RESTARTS,
-            "A member does not answer.",
+            "A node does not answer.",
             "Start the node. If it is lost, do what the message or the other problems say."),
     NOT_READY(
             Subject.NODE,
@@ -22,7 +22,7 @@ public enum Problem {
     NODE_NOT_SERVING(
             Subject.NODE,
             Effect.DELAYS_RESTARTS,
-            "A member is starting, stopping or stuck, and serves no clients.",
+            "A node is starting, stopping or stuck, and serves no clients.",
             "Wait until it has started; otherwise read its log."),
     NODE_REFUSED(
             Subject.NODE,

@@ -7,7 +7,7 @@ public final class NodeMakeVoter {
 
     private NodeMakeVoter() {}
 
-    @Doc("The learner to promote.")
+    @Doc("The learner that becomes a voter.")
     public record Request(
             @Doc("The learner's id.") String id,
 

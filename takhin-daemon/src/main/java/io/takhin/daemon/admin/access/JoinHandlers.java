@@ -99,7 +99,8 @@ public record JoinHandlers(Backend backend, AdminSecurity security, Set<Integer>
             var address = call.caller().address().getHostAddress();
             security.audit().loginFailed(address, "join token of node " + request.nodeId());
             throw TakhinException.of(ErrorCode.UNAUTHENTICATED, "the join token is invalid, expired or already used")
-                    .withHint("create one on a member with: takhin security join-token " + request.nodeId());
+                    .withHint(
+                            "create one on a node of the cluster with: takhin security join-token " + request.nodeId());
         }
         checkListeners(request);
         var certificates = certificates(request);

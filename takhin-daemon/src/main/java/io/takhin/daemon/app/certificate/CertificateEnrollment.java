@@ -146,8 +146,8 @@ public record CertificateEnrollment(
                 problems.append("; ").append(e.error().message());
             }
         }
-        throw TakhinException.of(ErrorCode.UNREACHABLE, "no member of the cluster is reachable" + problems)
-                .withHint("the admin addresses of members must be reachable from this node");
+        throw TakhinException.of(ErrorCode.UNREACHABLE, "no node of the cluster is reachable" + problems)
+                .withHint("the admin addresses of its nodes must be reachable from this node");
     }
 
     /** What is wrong with a server that has not presented the cluster's CA. */

@@ -190,7 +190,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
 
     private String advice(PeerAdmission refusal) {
         return refusal.advice().isEmpty()
-                ? "run takhin add-voter " + options.nodeId() + " " + options.raft() + " against a member"
+                ? "run takhin add-voter " + options.nodeId() + " " + options.raft() + " against the cluster"
                 : refusal.advice();
     }
 
