@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.admin.member.NodeAdd;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
@@ -87,6 +88,29 @@ class IdentityIT {
         restart(1);
         restart(3);
         awaitAddress(3, cluster.address(3));
+    }
+
+    @Test
+    void aSingleNodeGrowsAfterItHasMoved(@TempDir Path other) throws Exception {
+        try (var single = RaftCluster.start(other, 1, 1)) {
+            // Given
+            done(single.node(1).createTopic(new NewTopic("orders", 1, 1, Map.of()), ChangeOptions.DEFAULT));
+            single.stop(1);
+            var node = single.startNode(1, RaftFixture.freeAddress(), single.directory(1));
+            single.awaitReady();
+
+            // When
+            var request = new NodeAdd.Request("2", single.startNewcomer(2).raft(), false, false, false);
+            node.admin().add(request, RaftCluster.AWAIT_TIMEOUT);
+
+            // Then
+            RaftFixture.await(
+                    "two voters in each Raft group",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> node.localRaftGroups()
+                            .all()
+                            .allMatch(group -> group.membership().voters().size() == 2));
+        }
     }
 
     /** Only afterwards may another node move, as in the next test. */

@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.peer.PeerIdentity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -30,13 +29,13 @@ final class MemberAddresses {
     }
 
     /** Uses the address that an admitted member reports. */
-    void follow(PeerIdentity peer) {
-        var before = addresses.put(peer.nodeId(), peer.address());
-        if (before != null && !before.equals(peer.address())) {
+    void follow(int node, String address) {
+        var before = addresses.put(node, address);
+        if (before != null && !before.equals(address)) {
             LOG.atInfo()
-                    .addKeyValue("node", peer.nodeId())
+                    .addKeyValue("node", node)
                     .addKeyValue("from", before)
-                    .addKeyValue("to", peer.address())
+                    .addKeyValue("to", address)
                     .log("A member moved to another Raft address");
         }
     }

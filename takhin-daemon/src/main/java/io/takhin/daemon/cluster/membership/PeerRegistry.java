@@ -276,7 +276,7 @@ public final class PeerRegistry implements PeerGate {
         }
         var refusal = processes.check(peer, reached);
         if (refusal.isEmpty()) {
-            addresses.follow(peer);
+            addresses.follow(peer.nodeId(), peer.address());
         }
         return refusal;
     }
@@ -363,6 +363,8 @@ public final class PeerRegistry implements PeerGate {
             LOG.atInfo().addKeyValue("from", address).addKeyValue("to", listen).log("This node has a new Raft address");
             address = listen;
         }
+        // It sends requests to itself too, while the Raft configurations may still have its previous address.
+        addresses.follow(identity.nodeId(), address);
     }
 
     private boolean isThisNode(PeerIdentity other) {
