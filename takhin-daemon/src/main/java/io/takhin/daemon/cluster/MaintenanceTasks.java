@@ -229,11 +229,14 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
             return;
         }
         var logs = group.machine().image().partitions().flatMap(id -> groups.replicas().online(id).stream());
-        retention.expired(logs, clock.millis()).ifPresent(command -> propose(group, command));
+        retention.expired(logs, member.clocks().agreedMs()).ifPresent(command -> propose(group, command));
     }
 
     private void forget(DataGroupMember group) {
-        ProducerExpiry.expired(group.machine().image(), options.tuning().producerExpiry(), clock.millis())
+        ProducerExpiry.expired(
+                        group.machine().image(),
+                        options.tuning().producerExpiry(),
+                        member.clocks().agreedMs())
                 .ifPresent(command -> propose(group, command));
     }
 

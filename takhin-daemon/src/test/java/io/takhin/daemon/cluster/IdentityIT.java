@@ -96,7 +96,8 @@ class IdentityIT {
             // Given
             done(single.node(1).createTopic(new NewTopic("orders", 1, 1, Map.of()), ChangeOptions.DEFAULT));
             single.stop(1);
-            var node = single.startNode(1, RaftFixture.freeAddress(), single.directory(1));
+            var address = RaftFixture.freeAddress();
+            var node = single.startNode(1, address, single.directory(1));
             single.awaitReady();
 
             // When
@@ -110,6 +111,10 @@ class IdentityIT {
                     () -> node.localRaftGroups()
                             .all()
                             .allMatch(group -> group.membership().voters().size() == 2));
+            RaftFixture.await(
+                    "the new address in each Raft group",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> hasAddress(node, 1, address));
         }
     }
 
@@ -122,10 +127,6 @@ class IdentityIT {
     }
 
     private static boolean hasAddress(RaftBackend node, int id, String address) {
-        // Another node must lead the metadata group, as this one can't know how others reach it.
-        if (cluster.node(id).localRaftGroups().metadata().leads()) {
-            cluster.node(id).member().leave();
-        }
         return node.localRaftGroups()
                 .all()
                 .allMatch(group -> group.membership()

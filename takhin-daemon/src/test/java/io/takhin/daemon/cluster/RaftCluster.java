@@ -19,6 +19,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -43,7 +44,7 @@ final class RaftCluster implements AutoCloseable {
     /** How far the clocks of all nodes are ahead. */
     private volatile Duration ahead = Duration.ZERO;
 
-    private final InstantSource clock = () -> Instant.now().plus(ahead);
+    private final Map<Integer, Duration> skews = new ConcurrentHashMap<>();
 
     private final RecordedFaults faults = new RecordedFaults();
 
@@ -77,6 +78,15 @@ final class RaftCluster implements AutoCloseable {
                 id, listen, address(id), RaftFixture.CLUSTER_ID, dataGroups, voters, data, 3, 1, tuning, NodeTls.NONE));
     }
 
+    /** Restarts a node at a new Raft address, waits until all are ready, and returns the address. */
+    String move(int id) throws IOException {
+        var address = RaftFixture.freeAddress();
+        stop(id);
+        start(RaftFixture.options(id, address, directory(id), dataGroups, voters.containsKey(id) ? voters : Map.of()));
+        awaitReady();
+        return address;
+    }
+
     /** Modifies the partition logs of a node from its next start on. */
     void modifyLogs(int id, UnaryOperator<ReplicaStore> modification) {
         logs.put(id, modification);
@@ -95,6 +105,7 @@ final class RaftCluster implements AutoCloseable {
     }
 
     private RaftBackend start(RaftOptions options) {
+        InstantSource clock = () -> Instant.now().plus(ahead).plus(skews.getOrDefault(options.nodeId(), Duration.ZERO));
         try {
             var backend = RaftFixture.open(
                     RaftFixture.withTuning(options, tuning),
@@ -141,6 +152,11 @@ final class RaftCluster implements AutoCloseable {
     /** Lets time pass on the clocks of all nodes. */
     void pass(Duration time) {
         ahead = ahead.plus(time);
+    }
+
+    /** Sets how far the clock of one node is ahead of the others. */
+    void skew(int id, Duration skew) {
+        skews.put(id, skew);
     }
 
     RecordedFaults faults() {

@@ -218,6 +218,7 @@ final class PeerConnection implements AutoCloseable {
             gate.unreachable(peer, address);
             throw new HandshakeException(refusal);
         }
+        gate.reached(peer, address);
     }
 
     private void read() {

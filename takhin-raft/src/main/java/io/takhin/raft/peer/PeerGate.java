@@ -33,6 +33,9 @@ public interface PeerGate {
         return Optional.empty();
     }
 
+    /** Reports that the peer was reached and admitted at an address that {@link #addressOf} returned. */
+    default void reached(RaftMember peer, String address) {}
+
     /** Reports that the peer was not reached at an address that {@link #addressOf} returned. */
     default void unreachable(RaftMember peer, String address) {}
 

@@ -55,6 +55,11 @@ public enum Problem {
             Effect.WARNING,
             "A node reaches another only through a third one.",
             "Check the network and the firewalls between them."),
+    CLOCK_SKEW(
+            Subject.NODE,
+            Effect.WARNING,
+            "The clock of a node differs from those of the others by more than a minute.",
+            "Synchronize the clocks, for instance by NTP."),
     RESOURCES_LOW(
             Subject.NODE,
             Effect.WARNING,

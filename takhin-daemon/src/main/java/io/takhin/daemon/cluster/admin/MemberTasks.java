@@ -11,6 +11,7 @@ import io.takhin.daemon.cluster.membership.ChangeDriver;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.FollowerLag;
 import io.takhin.daemon.cluster.membership.LeaderBalancer;
+import io.takhin.daemon.cluster.membership.MemberClocks;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.membership.NodeStatus;
@@ -89,6 +90,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     private final LeaderBalancer balancer;
     private final ChangeDriver driver;
     private final AddressUpdater addresses;
+    private final MemberClocks clocks;
     private final RemovalDetector removal;
     private final Peers peers;
     private final ClusterFormatter formatter;
@@ -122,8 +124,6 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.lag = new FollowerLag(groups);
         this.applyLag = new ApplyLag(groups);
         this.lostEntries = new LostEntries(groups, peers, options.directory());
-        this.own =
-                new OwnStatus(options, ports, groups, registry, lag, lostEntries, this::condition, () -> placed.get());
         this.removal = new RemovalDetector(groups.metadata(), options, ids.epoch(), ports.faults()::removed);
         this.monitor =
                 new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
@@ -143,6 +143,9 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.driver = new ChangeDriver(groups.metadata(), monitor, successors, metadata, clock);
         this.votes = new VoteDriver(groups, monitor, () -> ports.self().get().rack());
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
+        this.own = new OwnStatus(
+                options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
+        this.clocks = new MemberClocks(groups.metadata(), monitor, clock);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
         this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
@@ -155,6 +158,11 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** Tracks which members are reachable. */
     public MemberMonitor monitor() {
         return monitor;
+    }
+
+    /** Compares this node's clock with those of the others. */
+    public MemberClocks clocks() {
+        return clocks;
     }
 
     /** The Raft groups that lack entries. */
@@ -248,7 +256,11 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** Polls the peers' status, and updates it with what this node knows as a leader. */
     private void pollMembers() {
         applyLag.update();
-        var now = ports.condition().get().with(registry.failedLinks()).with(applyLag.problems());
+        var now = ports.condition()
+                .get()
+                .with(registry.failedLinks())
+                .with(applyLag.problems())
+                .with(clocks.problems());
         conditionNanos = time.nanoTime();
         condition = now;
         monitor.followersAnswered(lag.led());

@@ -4,6 +4,7 @@ import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.membership.AddressUpdater;
 import io.takhin.daemon.cluster.membership.FollowerLag;
 import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
@@ -28,6 +29,7 @@ record OwnStatus(
         PeerRegistry registry,
         FollowerLag lag,
         LostEntries lostEntries,
+        AddressUpdater addresses,
         Supplier<NodeCondition> condition,
         Supplier<Map<String, Long>> placed) {
 
@@ -64,7 +66,9 @@ record OwnStatus(
                 leaderless.isEmpty() ? null : leaderless,
                 offline.isEmpty() ? null : offline,
                 groups.producers().usedPercent(),
-                lostEntries.blocked());
+                lostEntries.blocked(),
+                ports.clock().millis(),
+                addresses.moved());
     }
 
     /** The members that this node knows. */

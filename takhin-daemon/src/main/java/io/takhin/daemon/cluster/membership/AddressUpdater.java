@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
+import io.takhin.common.config.HostPort;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
@@ -28,6 +29,23 @@ public record AddressUpdater(
 
     private static final long TIMEOUT_MS = 60_000;
 
+    private static final String ID_PREFIX = "addresses-";
+
+    /** Whether the membership change with this id only updates addresses. */
+    static boolean isUpdate(String changeId) {
+        return changeId.startsWith(ID_PREFIX);
+    }
+
+    /** The other members that this node reaches at a new address. Does not block. */
+    public List<NodeAddress> moved() {
+        var recorded = groups.metadata().membership().all().toList();
+        return recorded.stream()
+                .filter(node -> !isThisNode(node))
+                .map(this::current)
+                .filter(node -> !recorded.contains(node))
+                .toList();
+    }
+
     /** Starts a membership change if a member's address differs from the configuration. */
     public void update() {
         var control = metadata.control();
@@ -46,7 +64,7 @@ public record AddressUpdater(
                         .collect(Collectors.joining(", "));
         LOG.atInfo().addKeyValue("change", what).log("Members have moved to another Raft address");
         var change = new MembershipChange(
-                UUID.randomUUID().toString(),
+                ID_PREFIX + UUID.randomUUID(),
                 what,
                 List.of(after),
                 0,
@@ -63,14 +81,31 @@ public record AddressUpdater(
                 members.learners().stream().map(this::current).toList());
     }
 
-    /**
-     * Returns a member with the address that it now reports. This node keeps its own recorded address, because it can't
-     * know whether others reach it at a new one; the next leader updates that.
-     */
+    /** Returns a member with the address that it reports, once it has been reached there. */
     private NodeAddress current(NodeAddress node) {
-        return node.id() == groups.metadata().nodeId() || monitor.steadyMs(node.id()) < STEADY_MS
-                ? node
-                : new NodeAddress(node.id(), registry.addressOf(new RaftMember(node.id(), node.raft())));
+        var reported = new NodeAddress(node.id(), registry.addressOf(new RaftMember(node.id(), node.raft())));
+        if (reported.equals(node) || HostPort.parse(reported.raft()).isWildcard()) {
+            return node;
+        }
+        boolean reached = isThisNode(node)
+                ? isConfirmed(node, reported)
+                : monitor.steadyMs(node.id()) >= STEADY_MS
+                        && registry.wasReached(new RaftMember(node.id(), reported.raft()));
+        return reached ? reported : node;
+    }
+
+    /**
+     * Behind NAT, this node can be wrong about its own address, so another member must have reached it there. A single
+     * node needs no such witness to give up a loopback address.
+     */
+    private boolean isConfirmed(NodeAddress recorded, NodeAddress reported) {
+        return groups.metadata().membership().all().count() == 1
+                ? HostPort.parse(recorded.raft()).isLoopback()
+                : monitor.statuses().stream().anyMatch(status -> status.moved().contains(reported));
+    }
+
+    private boolean isThisNode(NodeAddress node) {
+        return node.id() == groups.metadata().nodeId();
     }
 
     /**

@@ -12,6 +12,7 @@ final class MemberAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
 
     private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
+    private final Map<Integer, String> reached = new ConcurrentHashMap<>();
     private final Map<Integer, String> unreachable = new ConcurrentHashMap<>();
 
     /** The address to connect to: the one that the member has reported, or that of the Raft configuration. */
@@ -26,6 +27,15 @@ final class MemberAddresses {
      */
     void unreachable(RaftMember peer, String tried) {
         unreachable.put(peer.id(), tried);
+    }
+
+    void reached(RaftMember peer, String tried) {
+        reached.put(peer.id(), tried);
+    }
+
+    /** Whether the last connection that this node has opened to a member went to this address. */
+    boolean wasReached(RaftMember peer) {
+        return peer.address().equals(reached.get(peer.id()));
     }
 
     /** Uses the address that an admitted member reports. */

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -191,6 +192,14 @@ public final class MemberMonitor {
     /** The last status received from a node. */
     public Optional<NodeStatus> status(int nodeId) {
         return Optional.ofNullable(lastAnswers.get(nodeId)).map(Answer::status);
+    }
+
+    /** A lower bound of a reachable node's wall clock, in ms since the epoch. */
+    OptionalLong clockMs(int nodeId) {
+        var last = lastAnswers.get(nodeId);
+        return last == null || last.status.clockMs() == 0 || !answers(nodeId)
+                ? OptionalLong.empty()
+                : OptionalLong.of(last.status.clockMs() + (time.nanoTime() - last.atNanos) / 1_000_000);
     }
 
     /** The last status of each reachable node. */

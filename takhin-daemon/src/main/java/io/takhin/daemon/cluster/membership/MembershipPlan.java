@@ -145,6 +145,21 @@ record MembershipPlan(
         return steps.isEmpty() ? before : steps.getLast();
     }
 
+    /** Refuses a joining node at the address of a live member, which has moved away. It may replace a dead one. */
+    void refuseTakenAddress(NodeAddress node, IntPredicate alive) {
+        before.all()
+                .filter(member -> member.raft().equals(node.raft()) && alive.test(member.id()))
+                .findFirst()
+                .ifPresent(member -> {
+                    throw TakhinException.of(
+                                    ErrorCode.CONFLICT,
+                                    node.raft() + " is still the Raft address of node " + member.id())
+                            .withHint("start node " + node.id()
+                                    + " at another address, or wait until takhin node list shows"
+                                    + " the new one of node " + member.id());
+                });
+    }
+
     /**
      * Refuses a step that leaves fewer live voters than a quorum; joining nodes count as live.
      *

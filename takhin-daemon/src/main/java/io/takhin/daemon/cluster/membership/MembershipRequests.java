@@ -13,6 +13,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -149,10 +150,36 @@ public record MembershipRequests(
         return reply;
     }
 
+    /** The cluster updates addresses by itself at any time, which must not fail a request: it is planned again. */
     private MembershipReply run(Function<Membership, MembershipPlan> planner, How how, Duration timeout) {
         long deadline = group.time().nanoTime() + timeout.toNanos();
-        metadata.refresh(timeout);
-        var control = metadata.control();
+        var control = withoutAddressUpdate(deadline);
+        try {
+            return attempt(planner, how, control, deadline);
+        } catch (TakhinException e) {
+            var last = e.error().code() == ErrorCode.CONFLICT && control.change() == null
+                    ? withoutAddressUpdate(deadline).last()
+                    : control.last();
+            if (last.equals(control.last()) || !AddressUpdater.isUpdate(last)) {
+                throw e;
+            }
+            return run(planner, how, left(deadline));
+        }
+    }
+
+    /** The current state, after an update of addresses has ended or the deadline has passed. */
+    private ClusterControl withoutAddressUpdate(long deadline) {
+        metadata.refresh(left(deadline));
+        return signals.await(
+                        () -> Optional.of(metadata.control())
+                                .filter(now -> now.change() == null
+                                        || !AddressUpdater.isUpdate(now.change().id())),
+                        deadline)
+                .orElseGet(metadata::control);
+    }
+
+    private MembershipReply attempt(
+            Function<Membership, MembershipPlan> planner, How how, ClusterControl control, long deadline) {
         var running = control.change();
         var before = running == null ? group.membership() : running.before();
         var plan = planner.apply(before);
@@ -190,6 +217,7 @@ public record MembershipRequests(
             if (joinClient.check(node, left(deadline))) {
                 emptying.refuseFormerReplicas(node.id());
             }
+            plan.refuseTakenAddress(node, monitor::alive);
             if (!how.dryRun) {
                 joinClient.join(node, left(deadline));
             }

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.membership;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.DataGroupLoad;
 import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.port.ClusterView;
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  *     none
  * @param producerPercent how much of its memory for producers is used
  * @param blocked the Raft groups in which it can't help to elect a leader, because entries may be lost
+ * @param clockMs its wall clock, in ms since the epoch; 0 while it waits to be added
+ * @param moved the members that it reaches at another Raft address than that of the membership
  */
 public record NodeStatus(
         int nodeId,
@@ -71,7 +74,9 @@ public record NodeStatus(
         @Nullable List<PartitionId> offline,
 
         int producerPercent,
-        List<String> blocked) {
+        List<String> blocked,
+        long clockMs,
+        List<NodeAddress> moved) {
     /**
      * Maximum number of offline replicas in a status. With more, all replicas of their data groups count as offline.
      */
@@ -103,6 +108,8 @@ public record NodeStatus(
                 self.security(),
                 null,
                 null,
+                0,
+                List.of(),
                 0,
                 List.of());
     }

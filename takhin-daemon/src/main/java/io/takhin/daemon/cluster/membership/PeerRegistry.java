@@ -219,6 +219,16 @@ public final class PeerRegistry implements PeerGate {
     }
 
     @Override
+    public void reached(RaftMember peer, String tried) {
+        addresses.reached(peer, tried);
+    }
+
+    /** See {@link MemberAddresses#wasReached}. */
+    boolean wasReached(RaftMember peer) {
+        return addresses.wasReached(peer);
+    }
+
+    @Override
     public void unreachable(RaftMember peer, String tried) {
         addresses.unreachable(peer, tried);
     }

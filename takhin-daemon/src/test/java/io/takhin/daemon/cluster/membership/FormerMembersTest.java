@@ -51,6 +51,8 @@ class FormerMembersTest {
                 null,
                 null,
                 0,
+                List.of(),
+                0,
                 List.of());
     }
 

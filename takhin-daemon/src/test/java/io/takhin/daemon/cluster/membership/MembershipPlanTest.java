@@ -39,6 +39,21 @@ class MembershipPlanTest {
     }
 
     @Test
+    void refusesANodeAtTheAddressOfALiveMember() {
+        // Given
+        var joining = new NodeAddress(4, node(2).raft());
+        var plan = MembershipPlan.add(THREE, joining, false, false);
+
+        // When
+        plan.refuseTakenAddress(joining, id -> id != 2);
+        var refused = assertThrows(TakhinException.class, () -> plan.refuseTakenAddress(joining, _ -> true));
+
+        // Then
+        assertEquals(
+                "db2:7000 is still the Raft address of node 2", refused.error().message());
+    }
+
+    @Test
     void goesBackToALearnerThatIsToBeKept() {
         // When
         var plan = MembershipPlan.add(THREE, node(4), false, true);

@@ -13,6 +13,7 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.port.NodeCondition;
@@ -79,7 +80,9 @@ class NodeFormatsTest {
                     null,
                     null,
                     7,
-                    List.of()),
+                    List.of(),
+                    9,
+                    List.of(new NodeAddress(1, "a:5"))),
             new ReplicaQuery.NewestSnapshot(),
             new ReplicaQuery.Records(TOPIC, 1, 5, 6),
             new ReplicaQuery.StartOffset(TOPIC, 1),

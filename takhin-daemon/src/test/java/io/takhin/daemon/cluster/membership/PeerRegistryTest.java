@@ -254,6 +254,8 @@ class PeerRegistryTest {
                 null,
                 null,
                 0,
+                List.of(),
+                0,
                 List.of());
     }
 }
