@@ -23,7 +23,9 @@ public final class JavaCommand {
 
     /** The same for a node of this build, with a short start if a test run has many. */
     public static List<String> ofNode(Class<?> main, String... options) {
-        return ofNode(CACHE.next(), main, options);
+        var packaged = JavaProcess.packagedNode(options).filter(_ -> main == ServeMain.class);
+        packaged.ifPresent(command -> command.addAll(ServeMain.IMPLIED_FLAGS));
+        return packaged.orElseGet(() -> ofNode(CACHE.next(), main, options));
     }
 
     private static List<String> ofNode(StartCache.ClassPath classPath, Class<?> main, String... options) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The Java processes of tests. */
 public final class JavaProcess {
@@ -19,6 +20,8 @@ public final class JavaProcess {
 
     private static final List<String> SPARING = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
     private static final List<String> SERVER = List.of("-XX:ActiveProcessorCount=8", "-XX:+UseG1GC");
+
+    private static final String OPTIONS_VARIABLE = "TAKHIN_JAVA_OPTS=";
 
     private JavaProcess() {}
 
@@ -36,8 +39,19 @@ public final class JavaProcess {
     }
 
     /**
-     * Adapts a {@link #command} to a node. With {@code -Dtakhin.servers=odd} or {@code even}, the nodes with these ids
-     * run as on a server: with G1, the optimizing compiler, and the threads for eight cores.
+     * {@code takhin serve} of the program that {@code -Dtakhin.program} names, with these options beside its own; empty
+     * without that property.
+     */
+    public static Optional<List<String>> packagedNode(String... options) {
+        return Optional.ofNullable(System.getProperty("takhin.program"))
+                .map(program -> new ArrayList<>(
+                        List.of("env", OPTIONS_VARIABLE + String.join(" ", options), program, "serve")));
+    }
+
+    /**
+     * Adapts a {@link #command} or a {@link #packagedNode} to a node. With {@code -Dtakhin.servers=odd} or
+     * {@code even}, the nodes with these ids run as on a server: with G1, the optimizing compiler, and the threads for
+     * eight cores.
      */
     public static List<String> forNode(int id, List<String> command) {
         return forNode(id, command, System.getProperty("takhin.servers", ""));
@@ -49,6 +63,7 @@ public final class JavaProcess {
         }
         return command.stream()
                 .map(word -> SPARING.contains(word) ? SERVER.get(SPARING.indexOf(word)) : word)
+                .map(word -> word.startsWith(OPTIONS_VARIABLE) ? word + " " + String.join(" ", SERVER) : word)
                 .toList();
     }
 

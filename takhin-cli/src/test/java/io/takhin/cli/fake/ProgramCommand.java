@@ -8,6 +8,8 @@ import java.util.List;
 /** The program of this build in a separate process. */
 public final class ProgramCommand {
 
+    private static final String HEAP = "-Xmx384m";
+
     /** Most tests start several nodes by one command. */
     private static final StartCache CACHE = new StartCache(0, classPath -> of(classPath, List.of("serve")));
 
@@ -15,12 +17,14 @@ public final class ProgramCommand {
 
     /** Java with few resources, and the program with these words. */
     public static List<String> of(List<String> words) {
-        return of(CACHE.next(), words);
+        var packaged = JavaProcess.packagedNode(HEAP).filter(_ -> words.indexOf("serve") == 0);
+        packaged.ifPresent(command -> command.addAll(words.subList(1, words.size())));
+        return packaged.orElseGet(() -> of(CACHE.next(), words));
     }
 
     private static List<String> of(StartCache.ClassPath classPath, List<String> words) {
         var all = new ArrayList<>(classPath.options());
-        all.addFirst("-Xmx384m");
+        all.addFirst(HEAP);
         if (words.indexOf("serve") == 0) {
             all.addFirst(JavaProcess.SERVE_OPTIONS);
         }

@@ -3,9 +3,13 @@ package io.takhin.daemon.app;
 import io.takhin.common.error.TakhinException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 
 /** Replaces the command line around {@link Serve}: flags in pairs, exit codes, and a halt. */
 public final class ServeMain {
+
+    /** The flags with which {@code takhin serve} behaves as this class does. */
+    public static final List<String> IMPLIED_FLAGS = List.of("--dev", "--output=json");
 
     private ServeMain() {}
 

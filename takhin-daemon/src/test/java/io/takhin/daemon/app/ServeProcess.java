@@ -94,11 +94,7 @@ final class ServeProcess implements AutoCloseable {
 
     /** The command that runs a daemon with these flags. */
     static List<String> command(List<String> flags) {
-        // For measurements of a program as users start it.
-        var program = System.getProperty("takhin.program");
-        var command = program == null
-                ? JavaCommand.ofNode(ServeMain.class, "-Xmx512m")
-                : new ArrayList<>(List.of(program, "serve"));
+        var command = JavaCommand.ofNode(ServeMain.class, "-Xmx512m");
         command.addAll(flags);
         return command;
     }

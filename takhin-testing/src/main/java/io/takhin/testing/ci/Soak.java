@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 
 /**
  * Follows the {@link SoakPlan} of the built clone in the working directory until the time is over: {@code Soak COMMIT
- * ISO_DURATION PATTERN}. A failure does not end the run, and the step in progress is finished. Exits 0 only if each
- * step has run, tests have passed and none has failed.
+ * ISO_DURATION PATTERN [PROGRAM]}, where the program of a package runs the nodes. A failure does not end the run, and
+ * the step in progress is finished. Exits 0 only if each step has run, tests have passed and none has failed.
  */
 public final class Soak {
 
@@ -48,6 +48,10 @@ public final class Soak {
     public static void main(String[] args) throws IOException, InterruptedException {
         var plan = SoakPlan.of(Path.of("")).matching(Pattern.compile(args[2]));
         var title = "commit " + args[0] + (args[2].isEmpty() ? "" : ", only " + args[2]);
+        if (args.length > 3) {
+            plan = plan.with("-Dtakhin.program=" + Path.of(args[3]).toRealPath());
+            title += ", packaged nodes";
+        }
         var logs = Path.of("target", "soak", Instant.now().toString().replaceAll("[-:]|\\.\\d+", ""));
         long startNs = System.nanoTime();
         var soak = new Soak(

@@ -43,6 +43,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             daemon("ExactlyOnceIT", "faults=4"),
             simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),
             daemon("CrashIT", "faults=10"),
+            daemon("MovingNodesIT"),
             simulation("ApplyFuzzTest", "fuzz.entries=20000"),
             daemon("ShareGroupFaultsIT#*OverCrashesAndTransfers"),
             simulation("RequestParserFuzzTest", "fuzz=200000"),
@@ -90,6 +91,13 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
         return new SoakPlan(
                 once.stream().filter(run -> names.matcher(run.test()).find()).toList(),
                 seeded.stream().filter(run -> names.matcher(run.test()).find()).toList());
+    }
+
+    /** The same steps with a further argument for Maven. */
+    SoakPlan with(String option) {
+        return new SoakPlan(
+                once.stream().map(run -> run.with(option)).toList(),
+                seeded.stream().map(run -> run.with(option)).toList());
     }
 
     private static TestRun simulation(String test, String property) {
