@@ -21,6 +21,13 @@ jobs:
         with: {distribution: temurin, java-version: 25, check-latest: true}
       - uses: azure/setup-helm@v4
       - run: git config --global safe.directory "$PWD" && .ci/run
+  workflows:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - run: go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
   macos:
     runs-on: macos-15
     timeout-minutes: 30
