@@ -181,7 +181,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'consume'
             printf '%s\t%s\n' \
@@ -205,7 +205,7 @@ function __takhin_options
                 '--commit' 'with --group or --share: auto, after records are written; or manual, one for each line on standard input (default: auto)' \
                 '--prefetch' 'with --share: how many records to take at a time (default: 1, or 500 for a file or terminal)' \
                 '--decode' 'decode Avro, Protobuf and JSON with the schemas of --schema-registry' \
-                '--schema-registry' 'address of the schema registry (default: TAKHIN_SCHEMA_REGISTRY)' \
+                '--schema-registry' 'the schema registry; implies --decode (default: TAKHIN_SCHEMA_REGISTRY)' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -213,7 +213,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'format check'
             printf '%s\t%s\n' \
@@ -225,7 +225,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic create'
             printf '%s\t%s\n' \
@@ -233,7 +233,6 @@ function __takhin_options
                 '--replication-factor' 'replicas of each partition (default: the cluster\'s)' \
                 '--config' 'a topic config, named as in Kafka; repeatable' \
                 '--if-not-exists' 'succeed if an equal topic exists; one that differs is a conflict' \
-                '--no-wait' 'return before every partition has a leader' \
                 '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -243,7 +242,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic list'
             printf '%s\t%s\n' \
@@ -257,7 +256,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic describe'
             printf '%s\t%s\n' \
@@ -270,7 +269,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic alter'
             printf '%s\t%s\n' \
@@ -287,7 +286,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic add-partitions'
             printf '%s\t%s\n' \
@@ -301,7 +300,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic trim'
             printf '%s\t%s\n' \
@@ -316,7 +315,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'topic delete'
             printf '%s\t%s\n' \
@@ -330,7 +329,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'apply'
             printf '%s\t%s\n' \
@@ -345,7 +344,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'export'
             printf '%s\t%s\n' \
@@ -358,7 +357,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'group list'
             printf '%s\t%s\n' \
@@ -372,7 +371,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'group describe'
             printf '%s\t%s\n' \
@@ -385,7 +384,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'group lag'
             printf '%s\t%s\n' \
@@ -400,7 +399,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'group seek'
             printf '%s\t%s\n' \
@@ -418,7 +417,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'group delete'
             printf '%s\t%s\n' \
@@ -432,7 +431,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'cluster info'
             printf '%s\t%s\n' \
@@ -445,7 +444,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'health'
             printf '%s\t%s\n' \
@@ -462,7 +461,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'cluster verify'
             printf '%s\t%s\n' \
@@ -474,7 +473,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'cluster upgrade'
             printf '%s\t%s\n' \
@@ -487,7 +486,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'cluster balance'
             printf '%s\t%s\n' \
@@ -502,7 +501,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'wait'
             printf '%s\t%s\n' \
@@ -514,7 +513,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'top'
             printf '%s\t%s\n' \
@@ -530,7 +529,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'ui'
             printf '%s\t%s\n' \
@@ -542,7 +541,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'check perf'
             printf '%s\t%s\n' \
@@ -560,7 +559,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'debug bundle'
             printf '%s\t%s\n' \
@@ -574,7 +573,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'node list'
             printf '%s\t%s\n' \
@@ -587,13 +586,13 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'node prune'
             printf '%s\t%s\n' \
                 '--dead-for' 'unreachable for at least this long (default: 10m)' \
                 '--min-voters' 'never leave fewer voters than this (default: 3)' \
-                '--apply' 'remove them; without it they are only listed' \
+                '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -602,7 +601,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'add-voter'
             printf '%s\t%s\n' \
@@ -616,7 +615,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'add-learner'
             printf '%s\t%s\n' \
@@ -629,7 +628,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'remove-server'
             printf '%s\t%s\n' \
@@ -643,7 +642,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'set-voters'
             printf '%s\t%s\n' \
@@ -656,7 +655,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'leader'
             printf '%s\t%s\n' \
@@ -668,7 +667,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'leader show'
             printf '%s\t%s\n' \
@@ -681,7 +680,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'leader transfer'
             printf '%s\t%s\n' \
@@ -695,7 +694,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'node drain'
             printf '%s\t%s\n' \
@@ -709,7 +708,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'node undrain'
             printf '%s\t%s\n' \
@@ -722,7 +721,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'user create'
             printf '%s\t%s\n' \
@@ -737,7 +736,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'user list'
             printf '%s\t%s\n' \
@@ -750,7 +749,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'user passwd'
             printf '%s\t%s\n' \
@@ -766,7 +765,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'user alter'
             printf '%s\t%s\n' \
@@ -780,7 +779,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'user delete'
             printf '%s\t%s\n' \
@@ -794,7 +793,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'acl allow'
             printf '%s\t%s\n' \
@@ -811,7 +810,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'acl deny'
             printf '%s\t%s\n' \
@@ -828,7 +827,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'acl list'
             printf '%s\t%s\n' \
@@ -841,7 +840,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'quota set'
             printf '%s\t%s\n' \
@@ -857,7 +856,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'quota list'
             printf '%s\t%s\n' \
@@ -870,7 +869,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'security status'
             printf '%s\t%s\n' \
@@ -883,7 +882,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'security ca'
             printf '%s\t%s\n' \
@@ -895,7 +894,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'security new-cluster'
             printf '%s\t%s\n' \
@@ -907,7 +906,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'security join-token'
             printf '%s\t%s\n' \
@@ -920,7 +919,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'security enable'
             printf '%s\t%s\n' \
@@ -934,7 +933,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'security disable'
             printf '%s\t%s\n' \
@@ -947,7 +946,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'login'
             printf '%s\t%s\n' \
@@ -962,7 +961,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'logout'
             printf '%s\t%s\n' \
@@ -974,7 +973,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'token create'
             printf '%s\t%s\n' \
@@ -989,7 +988,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'token list'
             printf '%s\t%s\n' \
@@ -1002,7 +1001,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'token revoke'
             printf '%s\t%s\n' \
@@ -1015,7 +1014,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'serve'
             printf '%s\t%s\n' \
@@ -1038,7 +1037,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'init'
             printf '%s\t%s\n' \
@@ -1057,7 +1056,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'node reset'
             printf '%s\t%s\n' \
@@ -1072,7 +1071,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'snapshot create'
             printf '%s\t%s\n' \
@@ -1085,7 +1084,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'backup status'
             printf '%s\t%s\n' \
@@ -1099,7 +1098,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'backup create'
             printf '%s\t%s\n' \
@@ -1113,7 +1112,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'backup list'
             printf '%s\t%s\n' \
@@ -1121,7 +1120,7 @@ function __takhin_options
                 '--topics' 'list the topics of a cluster, including deleted ones that can still be restored' \
                 '--partitions' 'list the partitions of a restore point with their offsets' \
                 '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
-                '--cluster' 'the cluster that was backed up, if there are several at the URL' \
+                '--cluster-id' 'the cluster that was backed up, if there are several at the URL' \
                 '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
                 '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
                 '--watch' 'repeat it every 2s until Ctrl-C' \
@@ -1133,13 +1132,13 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'backup verify'
             printf '%s\t%s\n' \
                 '--restore' 'rehearse the restore of one restore point in a temporary directory, and compare the result' \
                 '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
-                '--cluster' 'the cluster that was backed up, if there are several at the URL' \
+                '--cluster-id' 'the cluster that was backed up, if there are several at the URL' \
                 '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
                 '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
@@ -1150,13 +1149,13 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'backup restore-topic'
             printf '%s\t%s\n' \
                 '--as' 'the name of the new topic (default: the same)' \
                 '--to' 'use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m' \
-                '--cluster' 'the cluster that was backed up, if there are several at the URL' \
+                '--cluster-id' 'the cluster that was backed up, if there are several at the URL' \
                 '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
                 '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
                 '--allow-incomplete' 'leave out missing and damaged records, and use a copy that was not finished' \
@@ -1171,7 +1170,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror check'
             printf '%s\t%s\n' \
@@ -1191,7 +1190,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror create'
             printf '%s\t%s\n' \
@@ -1212,7 +1211,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror list'
             printf '%s\t%s\n' \
@@ -1225,7 +1224,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror status'
             printf '%s\t%s\n' \
@@ -1238,7 +1237,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror verify'
             printf '%s\t%s\n' \
@@ -1250,7 +1249,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror sync'
             printf '%s\t%s\n' \
@@ -1262,7 +1261,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror promote'
             printf '%s\t%s\n' \
@@ -1276,7 +1275,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror alter'
             printf '%s\t%s\n' \
@@ -1300,7 +1299,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror pause'
             printf '%s\t%s\n' \
@@ -1313,7 +1312,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror resume'
             printf '%s\t%s\n' \
@@ -1326,7 +1325,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'mirror delete'
             printf '%s\t%s\n' \
@@ -1340,7 +1339,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'backup restore'
             printf '%s\t%s\n' \
@@ -1349,7 +1348,7 @@ function __takhin_options
                 '--id' 'the new node\'s id' \
                 '--raft' 'the new node\'s Raft address, where other nodes will connect' \
                 '--config' 'the new node\'s configuration file, for raft.dataGroups and raft.dir' \
-                '--cluster' 'the cluster that was backed up, if there are several at the URL' \
+                '--cluster-id' 'the cluster that was backed up, if there are several at the URL' \
                 '--timeline' 'the timeline, if a copy of the cluster has written to the same backup' \
                 '--key-file' 'the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys' \
                 '--allow-incomplete' 'leave out missing and damaged records, and use a copy that was not finished' \
@@ -1362,7 +1361,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'recover'
             printf '%s\t%s\n' \
@@ -1376,12 +1375,12 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'context add'
             printf '%s\t%s\n' \
                 '--bootstrap' 'the cluster\'s admin addresses, tried in order' \
-                '--protected' 'require --confirm-cluster NAME for every change' \
+                '--protected' 'require --confirm-context NAME for every change' \
                 '--use' 'make it the current context' \
                 '--replace' 'replace a context of this name that differs' \
                 '--ca' 'certificate of the cluster\'s CA, in PEM' \
@@ -1400,7 +1399,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'context use'
             printf '%s\t%s\n' \
@@ -1412,7 +1411,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'context list'
             printf '%s\t%s\n' \
@@ -1425,7 +1424,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'context show'
             printf '%s\t%s\n' \
@@ -1437,7 +1436,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'context remove'
             printf '%s\t%s\n' \
@@ -1449,18 +1448,18 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'config explain'
             printf '%s\t%s\n' \
                 '--config' 'the daemon\'s configuration file, as in takhin serve' \
                 '--dev' 'the daemon\'s development defaults, as in takhin serve' \
+                '--insecure' 'as in takhin serve' \
                 '--admin' 'as in takhin serve' \
                 '--cluster-key-file' 'as in takhin serve' \
                 '--data-dir' 'as in takhin serve' \
                 '--id' 'as in takhin serve' \
                 '--initial-voters' 'as in takhin serve' \
-                '--insecure' 'as in takhin serve' \
                 '--join-file' 'as in takhin serve' \
                 '--kafka' 'as in takhin serve' \
                 '--raft' 'as in takhin serve' \
@@ -1472,7 +1471,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'config validate'
             printf '%s\t%s\n' \
@@ -1484,7 +1483,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'config schema'
             printf '%s\t%s\n' \
@@ -1496,7 +1495,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'repl'
             printf '%s\t%s\n' \
@@ -1508,7 +1507,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'batch'
             printf '%s\t%s\n' \
@@ -1520,7 +1519,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'help'
             printf '%s\t%s\n' \
@@ -1533,7 +1532,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'completion'
             printf '%s\t%s\n' \
@@ -1545,7 +1544,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'schema'
             printf '%s\t%s\n' \
@@ -1557,7 +1556,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case 'version'
             printf '%s\t%s\n' \
@@ -1569,7 +1568,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
         case '*'
             printf '%s\t%s\n' \
@@ -1581,7 +1580,7 @@ function __takhin_options
                 '--quiet' 'print no notes and no progress' \
                 '--verbose' 'print the stack trace of a failure' \
                 '--yes' 'answer yes to every question' \
-                '--confirm-cluster' 'allow changes in this protected context' \
+                '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
     end
 end
@@ -1679,7 +1678,7 @@ function __takhin_value
             echo 'file'
         case 'backup list --to'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
-        case 'backup list --cluster'
+        case 'backup list --cluster-id'
             echo ''
         case 'backup list --timeline'
             echo ''
@@ -1687,7 +1686,7 @@ function __takhin_value
             echo 'file'
         case 'backup verify --to'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
-        case 'backup verify --cluster'
+        case 'backup verify --cluster-id'
             echo ''
         case 'backup verify --timeline'
             echo ''
@@ -1697,7 +1696,7 @@ function __takhin_value
             echo ''
         case 'backup restore-topic --to'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
-        case 'backup restore-topic --cluster'
+        case 'backup restore-topic --cluster-id'
             echo ''
         case 'backup restore-topic --timeline'
             echo ''
@@ -1743,7 +1742,7 @@ function __takhin_value
             echo ''
         case 'backup restore --config'
             echo 'file'
-        case 'backup restore --cluster'
+        case 'backup restore --cluster-id'
             echo ''
         case 'backup restore --timeline'
             echo ''
@@ -1780,8 +1779,6 @@ function __takhin_value
         case 'config explain --id'
             echo ''
         case 'config explain --initial-voters'
-            echo ''
-        case 'config explain --insecure'
             echo ''
         case 'config explain --join-file'
             echo 'file'
@@ -1903,7 +1900,7 @@ function __takhin_value
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
         case '* --color'
             echo 'auto always never'
-        case '* --confirm-cluster'
+        case '* --confirm-context'
             echo 'context'
         case '*'
             return 1

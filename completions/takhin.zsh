@@ -221,7 +221,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -247,7 +247,7 @@ _takhin_options() {
         '--commit:with --group or --share: auto, after records are written; or manual, one for each line on standard input (default: auto)'
         '--prefetch:with --share: how many records to take at a time (default: 1, or 500 for a file or terminal)'
         '--decode:decode Avro, Protobuf and JSON with the schemas of --schema-registry'
-        '--schema-registry:address of the schema registry (default: TAKHIN_SCHEMA_REGISTRY)'
+        '--schema-registry:the schema registry; implies --decode (default: TAKHIN_SCHEMA_REGISTRY)'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -255,7 +255,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -269,7 +269,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -279,7 +279,6 @@ _takhin_options() {
         '--replication-factor:replicas of each partition (default: the cluster'\''s)'
         '--config:a topic config, named as in Kafka; repeatable'
         '--if-not-exists:succeed if an equal topic exists; one that differs is a conflict'
-        '--no-wait:return before every partition has a leader'
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -289,7 +288,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -305,7 +304,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -320,7 +319,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -339,7 +338,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -355,7 +354,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -372,7 +371,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -388,7 +387,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -405,7 +404,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -420,7 +419,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -436,7 +435,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -451,7 +450,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -468,7 +467,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -488,7 +487,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -504,7 +503,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -519,7 +518,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -538,7 +537,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -552,7 +551,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -567,7 +566,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -584,7 +583,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -598,7 +597,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -616,7 +615,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -630,7 +629,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -650,7 +649,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -666,7 +665,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -681,7 +680,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -689,7 +688,7 @@ _takhin_options() {
       reply=(
         '--dead-for:unreachable for at least this long (default: 10m)'
         '--min-voters:never leave fewer voters than this (default: 3)'
-        '--apply:remove them; without it they are only listed'
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -698,7 +697,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -714,7 +713,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -729,7 +728,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -745,7 +744,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -760,7 +759,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -774,7 +773,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -789,7 +788,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -805,7 +804,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -821,7 +820,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -836,7 +835,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -853,7 +852,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -868,7 +867,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -886,7 +885,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -902,7 +901,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -918,7 +917,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -937,7 +936,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -956,7 +955,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -971,7 +970,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -989,7 +988,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1004,7 +1003,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1019,7 +1018,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1033,7 +1032,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1047,7 +1046,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1062,7 +1061,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1078,7 +1077,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1093,7 +1092,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1110,7 +1109,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1124,7 +1123,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1141,7 +1140,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1156,7 +1155,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1171,7 +1170,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1196,7 +1195,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1217,7 +1216,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1234,7 +1233,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1249,7 +1248,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1265,7 +1264,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1281,7 +1280,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1291,7 +1290,7 @@ _takhin_options() {
         '--topics:list the topics of a cluster, including deleted ones that can still be restored'
         '--partitions:list the partitions of a restore point with their offsets'
         '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
-        '--cluster:the cluster that was backed up, if there are several at the URL'
+        '--cluster-id:the cluster that was backed up, if there are several at the URL'
         '--timeline:the timeline, if a copy of the cluster has written to the same backup'
         '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--watch:repeat it every 2s until Ctrl-C'
@@ -1303,7 +1302,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1311,7 +1310,7 @@ _takhin_options() {
       reply=(
         '--restore:rehearse the restore of one restore point in a temporary directory, and compare the result'
         '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
-        '--cluster:the cluster that was backed up, if there are several at the URL'
+        '--cluster-id:the cluster that was backed up, if there are several at the URL'
         '--timeline:the timeline, if a copy of the cluster has written to the same backup'
         '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
@@ -1322,7 +1321,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1330,7 +1329,7 @@ _takhin_options() {
       reply=(
         '--as:the name of the new topic (default: the same)'
         '--to:use the newest restore point at or before this time, e.g. 2026-12-21T14:00:00Z or -5m'
-        '--cluster:the cluster that was backed up, if there are several at the URL'
+        '--cluster-id:the cluster that was backed up, if there are several at the URL'
         '--timeline:the timeline, if a copy of the cluster has written to the same backup'
         '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--allow-incomplete:leave out missing and damaged records, and use a copy that was not finished'
@@ -1345,7 +1344,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1367,7 +1366,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1390,7 +1389,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1405,7 +1404,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1420,7 +1419,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1434,7 +1433,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1448,7 +1447,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1464,7 +1463,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1490,7 +1489,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1505,7 +1504,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1520,7 +1519,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1536,7 +1535,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1547,7 +1546,7 @@ _takhin_options() {
         '--id:the new node'\''s id'
         '--raft:the new node'\''s Raft address, where other nodes will connect'
         '--config:the new node'\''s configuration file, for raft.dataGroups and raft.dir'
-        '--cluster:the cluster that was backed up, if there are several at the URL'
+        '--cluster-id:the cluster that was backed up, if there are several at the URL'
         '--timeline:the timeline, if a copy of the cluster has written to the same backup'
         '--key-file:the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys'
         '--allow-incomplete:leave out missing and damaged records, and use a copy that was not finished'
@@ -1560,7 +1559,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1576,14 +1575,14 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
     ('context add')
       reply=(
         '--bootstrap:the cluster'\''s admin addresses, tried in order'
-        '--protected:require --confirm-cluster NAME for every change'
+        '--protected:require --confirm-context NAME for every change'
         '--use:make it the current context'
         '--replace:replace a context of this name that differs'
         '--ca:certificate of the cluster'\''s CA, in PEM'
@@ -1602,7 +1601,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1616,7 +1615,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1631,7 +1630,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1645,7 +1644,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1659,7 +1658,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1667,12 +1666,12 @@ _takhin_options() {
       reply=(
         '--config:the daemon'\''s configuration file, as in takhin serve'
         '--dev:the daemon'\''s development defaults, as in takhin serve'
+        '--insecure:as in takhin serve'
         '--admin:as in takhin serve'
         '--cluster-key-file:as in takhin serve'
         '--data-dir:as in takhin serve'
         '--id:as in takhin serve'
         '--initial-voters:as in takhin serve'
-        '--insecure:as in takhin serve'
         '--join-file:as in takhin serve'
         '--kafka:as in takhin serve'
         '--raft:as in takhin serve'
@@ -1684,7 +1683,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1698,7 +1697,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1712,7 +1711,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1726,7 +1725,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1740,7 +1739,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1755,7 +1754,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1769,7 +1768,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1783,7 +1782,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1797,7 +1796,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1811,7 +1810,7 @@ _takhin_options() {
         '--quiet:print no notes and no progress'
         '--verbose:print the stack trace of a failure'
         '--yes:answer yes to every question'
-        '--confirm-cluster:allow changes in this protected context'
+        '--confirm-context:allow changes in this protected context'
         '--help:print this help'
       )
       ;;
@@ -1866,16 +1865,16 @@ _takhin_value() {
     ('backup status --max-age') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('backup create --key-file') REPLY='file' ;;
     ('backup list --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
-    ('backup list --cluster') REPLY='' ;;
+    ('backup list --cluster-id') REPLY='' ;;
     ('backup list --timeline') REPLY='' ;;
     ('backup list --key-file') REPLY='file' ;;
     ('backup verify --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
-    ('backup verify --cluster') REPLY='' ;;
+    ('backup verify --cluster-id') REPLY='' ;;
     ('backup verify --timeline') REPLY='' ;;
     ('backup verify --key-file') REPLY='file' ;;
     ('backup restore-topic --as') REPLY='' ;;
     ('backup restore-topic --to') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
-    ('backup restore-topic --cluster') REPLY='' ;;
+    ('backup restore-topic --cluster-id') REPLY='' ;;
     ('backup restore-topic --timeline') REPLY='' ;;
     ('backup restore-topic --key-file') REPLY='file' ;;
     ('mirror check --from') REPLY='' ;;
@@ -1898,7 +1897,7 @@ _takhin_value() {
     ('backup restore --id') REPLY='' ;;
     ('backup restore --raft') REPLY='' ;;
     ('backup restore --config') REPLY='file' ;;
-    ('backup restore --cluster') REPLY='' ;;
+    ('backup restore --cluster-id') REPLY='' ;;
     ('backup restore --timeline') REPLY='' ;;
     ('backup restore --key-file') REPLY='file' ;;
     ('context add --bootstrap') REPLY='' ;;
@@ -1917,7 +1916,6 @@ _takhin_value() {
     ('config explain --data-dir') REPLY='directory' ;;
     ('config explain --id') REPLY='' ;;
     ('config explain --initial-voters') REPLY='' ;;
-    ('config explain --insecure') REPLY='' ;;
     ('config explain --join-file') REPLY='file' ;;
     ('config explain --kafka') REPLY='' ;;
     ('config explain --raft') REPLY='' ;;
@@ -1978,7 +1976,7 @@ _takhin_value() {
     (*' -o'|*' --output') REPLY='table wide json jsonl yaml name' ;;
     (*' --timeout') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     (*' --color') REPLY='auto always never' ;;
-    (*' --confirm-cluster') REPLY='context' ;;
+    (*' --confirm-context') REPLY='context' ;;
     (*) return 1 ;;
   esac
 }

@@ -75,9 +75,7 @@ class OperatorIT {
         address = node.address();
         client = new HttpAdminClient(List.of(Endpoint.parse(address)));
         client.call(
-                AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request("orders", 1, 0, Map.of(), false, false, false),
-                DEADLINE);
+                AdminMethods.TOPIC_CREATE, new TopicCreate.Request("orders", 1, 0, Map.of(), false, false), DEADLINE);
     }
 
     @AfterAll

@@ -204,7 +204,17 @@ class ProviderLoginIT {
             succeed("login", user, "--yes", "--password-file", password, "--bootstrap", node.address());
         }
 
-        // Then
+        // Then: a hash is compared although the cluster is known
+        fail(
+                ExitCode.REFUSED,
+                "login",
+                "joe",
+                "--ca-hash",
+                "00",
+                "--password-file",
+                password,
+                "--bootstrap",
+                node.address());
         assertEquals(1, asRoot("token", "list", "-o", "name").lines().count());
         assertEquals("logged out ann\n", succeed("logout", "--bootstrap", node.address()));
         assertEquals("", asRoot("token", "list", "-o", "name"));

@@ -50,7 +50,7 @@ class TerminalIT {
             for (var topic : List.of("events", LONG_NAME)) {
                 client.call(
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(topic, 1, 0, Map.of(), false, false, false),
+                        new TopicCreate.Request(topic, 1, 0, Map.of(), false, false),
                         DEADLINE);
             }
         }
@@ -112,7 +112,7 @@ class TerminalIT {
 
         // When
         try (var client = new HttpAdminClient(List.of(Endpoint.parse(node.address())))) {
-            var request = new TopicCreate.Request("added", 1, 0, Map.of(), false, false, false);
+            var request = new TopicCreate.Request("added", 1, 0, Map.of(), false, false);
             client.call(AdminMethods.TOPIC_CREATE, request, DEADLINE);
             window.await("every 2s, Ctrl-C ends\nadded\nevents\n");
             client.call(AdminMethods.TOPIC_DELETE, new TopicDelete.Request(List.of("added"), false, false), DEADLINE);

@@ -46,7 +46,7 @@ public final class BackupSource implements AutoCloseable {
 
     /** Which cluster. */
     public static final Option<Optional<String>> CLUSTER = Option.value(
-            "--cluster", "ID", "the cluster that was backed up, if there are several at the URL", Values::text);
+            "--cluster-id", "ID", "the cluster that was backed up, if there are several at the URL", Values::text);
 
     /** Which timeline. */
     public static final Option<Optional<String>> TIMELINE = Option.value(
@@ -146,7 +146,7 @@ public final class BackupSource implements AutoCloseable {
         if (clusters.size() > 1) {
             throw TakhinException.of(
                             ErrorCode.USAGE, "there are backups of several clusters: " + String.join(", ", clusters))
-                    .withHint("name one with --cluster");
+                    .withHint("name one with --cluster-id");
         }
         var reader = reader(clusters.getFirst());
         var toMs =

@@ -43,7 +43,7 @@ final class TemporaryTopic implements AutoCloseable {
         try {
             client.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(name, partitions, replicationFactor, Map.of(), false, false, false),
+                    new TopicCreate.Request(name, partitions, replicationFactor, Map.of(), false, false),
                     timeout);
         } catch (TakhinException e) {
             deleted = e.error().applied() == Applied.NO; // there is nothing to delete

@@ -15,7 +15,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
 import java.time.Duration;
 
-/** Requires {@code --confirm-cluster} for changes in a protected context, and records names for completion. */
+/** Requires {@code --confirm-context} for changes in a protected context, and records names for completion. */
 public final class ProtectedClient implements AdminClient {
 
     private final AdminClient client;
@@ -72,7 +72,7 @@ public final class ProtectedClient implements AdminClient {
      */
     public static void requireConfirmation(Globals globals) {
         var isProtected = globals.target().protectedName();
-        var confirmed = globals.confirmCluster();
+        var confirmed = globals.confirmContext();
         if (isProtected.equals(confirmed)) {
             return;
         }
@@ -80,13 +80,13 @@ public final class ProtectedClient implements AdminClient {
             var resolved = globals.target().resolve();
             throw TakhinException.of(
                     ErrorCode.REFUSED,
-                    "--confirm-cluster " + confirmed.orElseThrow() + ": the current context is " + resolved.bootstrap()
+                    "--confirm-context " + confirmed.orElseThrow() + ": the current context is " + resolved.bootstrap()
                             + " (" + resolved.bootstrapOrigin() + "), which is not protected");
         }
         var problem =
-                confirmed.map(name -> ", and --confirm-cluster names " + name).orElse("");
+                confirmed.map(name -> ", and --confirm-context names " + name).orElse("");
         throw TakhinException.of(ErrorCode.REFUSED, "context " + isProtected.get() + " is protected" + problem)
-                .withHint("to change it, add --confirm-cluster " + isProtected.get());
+                .withHint("to change it, add --confirm-context " + isProtected.get());
     }
 
     /** Requests that support a dry run have this member. */

@@ -56,8 +56,8 @@ public final class GlobalOptions {
     private static final Option<Boolean> QUIET = Option.flag("-q, --quiet", "print no notes and no progress");
     private static final Option<Boolean> VERBOSE = Option.flag("-v, --verbose", "print the stack trace of a failure");
     private static final Option<Boolean> YES = Option.flag("--yes", "answer yes to every question");
-    private static final Option<Optional<String>> CONFIRM_CLUSTER = Option.value(
-                    "--confirm-cluster", "NAME", "allow changes in this protected context", Context::checkedName)
+    private static final Option<Optional<String>> CONFIRM_CONTEXT = Option.value(
+                    "--confirm-context", "NAME", "allow changes in this protected context", Context::checkedName)
             .completing(Completes.CONTEXT);
 
     /** Shows the help; takes precedence over everything else on the line. */
@@ -67,7 +67,7 @@ public final class GlobalOptions {
 
     /** All global options, in the order of the help. */
     public static List<Option<?>> all() {
-        return List.of(BOOTSTRAP, CONTEXT, OUTPUT, TIMEOUT, COLOR, QUIET, VERBOSE, YES, CONFIRM_CLUSTER, HELP);
+        return List.of(BOOTSTRAP, CONTEXT, OUTPUT, TIMEOUT, COLOR, QUIET, VERBOSE, YES, CONFIRM_CONTEXT, HELP);
     }
 
     /** The environment variable of an option. */
@@ -101,7 +101,7 @@ public final class GlobalOptions {
                 read(QUIET, given, env),
                 read(VERBOSE, given, env),
                 read(YES, given, env),
-                read(CONFIRM_CLUSTER, given, env),
+                read(CONFIRM_CONTEXT, given, env),
                 choices(given, env));
     }
 

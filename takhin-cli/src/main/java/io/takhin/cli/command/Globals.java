@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param quiet whether to omit notes and progress
  * @param verbose whether to print stack traces
  * @param yes whether to confirm every question
- * @param confirmCluster the protected context that may be changed
+ * @param confirmContext the protected context that may be changed
  * @param choices value and origin of each option except those in {@code target}
  */
 public record Globals(
@@ -26,7 +26,7 @@ public record Globals(
         boolean quiet,
         boolean verbose,
         boolean yes,
-        Optional<String> confirmCluster,
+        Optional<String> confirmContext,
         List<Choice> choices) {
 
     /** Default deadline of a command. */
@@ -47,7 +47,7 @@ public record Globals(
 
     /** The same options for a single address of the cluster, still protected if the context is. */
     public Globals at(String address) {
-        return new Globals(target.at(address), output, timeout, color, quiet, verbose, yes, confirmCluster, choices);
+        return new Globals(target.at(address), output, timeout, color, quiet, verbose, yes, confirmContext, choices);
     }
 
     /**

@@ -28,8 +28,11 @@ public final class ConfigExplainCommand implements Command {
     private static final Option<Boolean> DEV =
             Option.flag("--dev", "the daemon's development defaults, as in takhin serve");
 
+    private static final Option<Boolean> INSECURE = Option.flag("--insecure", "as in takhin serve");
+
     /** Flags that set configuration keys, the same as those of {@code serve}. */
     private static final List<Option<Optional<String>>> FLAGS = ConfigSources.FLAGS.keySet().stream()
+            .filter(flag -> !flag.equals(INSECURE.name()))
             .sorted()
             .map(flag -> Option.value(flag, "VALUE", "as in takhin serve", Values::text)
                     .completing(
@@ -48,7 +51,7 @@ public final class ConfigExplainCommand implements Command {
 
     @Override
     public Description description() {
-        var options = new ArrayList<Option<?>>(List.of(CONFIG, DEV));
+        var options = new ArrayList<Option<?>>(List.of(CONFIG, DEV, INSECURE));
         options.addAll(FLAGS);
         return Description.of("config explain", "show every effective setting and its origin")
                 .details("Shows the options that a command would use now, then the keys of"
@@ -68,6 +71,9 @@ public final class ConfigExplainCommand implements Command {
         var flags = new HashMap<String, String>();
         for (var option : FLAGS) {
             invocation.get(option).ifPresent(value -> flags.put(option.name(), value));
+        }
+        if (invocation.get(INSECURE)) {
+            flags.put(INSECURE.name(), "true");
         }
         var sources = new ConfigSources(
                 invocation.get(CONFIG).orElse(null),

@@ -30,7 +30,7 @@ public final class ContextAddCommand implements Command {
     private static final Option<List<String>> BOOTSTRAP = Option.required(
             "--bootstrap", "HOST:PORT,...", "the cluster's admin addresses, tried in order", Values::endpoints);
     private static final Option<Boolean> PROTECTED =
-            Option.flag("--protected", "require --confirm-cluster NAME for every change");
+            Option.flag("--protected", "require --confirm-context NAME for every change");
     private static final Option<Boolean> USE = Option.flag("--use", "make it the current context");
     private static final Option<Boolean> REPLACE =
             Option.flag("--replace", "replace a context of this name that differs");
@@ -56,7 +56,7 @@ public final class ContextAddCommand implements Command {
     public Description description() {
         return Description.of("context add", "save the addresses of a cluster under a name")
                 .details("Contexts are stored in ~/.config/takhin/contexts.yaml. The cluster is not contacted.")
-                .details("In a protected context every change is refused, exit 5, unless --confirm-cluster NAME is"
+                .details("In a protected context every change is refused, exit 5, unless --confirm-context NAME is"
                         + " given; --yes is not enough. Read-only commands and --dry-run need no confirmation.")
                 .details("Adding an equal context prints \"unchanged\" and exits 0; one that differs is a conflict,"
                         + " exit 4, unless --replace is given.")

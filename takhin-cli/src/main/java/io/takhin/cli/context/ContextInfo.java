@@ -16,7 +16,7 @@ public record ContextInfo(
         @Doc("The admin addresses of its cluster, each HOST:PORT.")
         List<String> bootstrap,
 
-        @Doc("Whether changes need --confirm-cluster with its name.")
+        @Doc("Whether changes need --confirm-context with its name.")
         boolean isProtected,
 
         @Doc("Whether it is the current context.") boolean inUse,

@@ -3,6 +3,7 @@ package io.takhin.cli.member;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
+import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
@@ -32,27 +33,26 @@ public record NodePruneCommand(Clients clients) implements Command {
             Duration.ofMinutes(10));
     private static final Option<Integer> MIN_VOTERS =
             Option.value("--min-voters", "N", "never leave fewer voters than this (default: 3)", Values::positive, 3);
-    private static final Option<Boolean> APPLY = Option.flag("--apply", "remove them; without it they are only listed");
 
     private static final View<PruneResult> VIEW = View.of(PruneResult::dead, NodePruneCommand::layout);
 
     @Override
     public Description description() {
         return Description.of("node prune", "remove nodes that have been unreachable for a long time")
-                .details("Lists the nodes it would remove; --apply removes them one at a time, with the safety checks"
+                .details("Asks for confirmation, then removes them one at a time, with the safety checks"
                         + " of remove-server before each. The answering node measures how long a node has been"
                         + " unreachable, at most since its own start.")
-                .options(DEAD_FOR, MIN_VOTERS, APPLY)
+                .options(DEAD_FOR, MIN_VOTERS, DryRun.OPTION)
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
-                .example("takhin node prune --dead-for 1h", "list what would be removed")
-                .example("takhin node prune --dead-for 1h --apply", "remove them")
+                .example("takhin node prune --dead-for 1h --dry-run", "list what would be removed")
+                .example("takhin node prune --dead-for 1h", "remove them")
                 .output(PruneResult.class)
                 .build();
     }
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        boolean apply = invocation.get(APPLY);
+        boolean apply = !invocation.get(DryRun.OPTION);
         var members = clients.call(invocation, AdminMethods.NODE_LIST, new NodeList.Request())
                 .nodes();
         long voters = members.stream().filter(member -> isVoter(member)).count();

@@ -128,10 +128,14 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
 
     private static String ca(Invocation invocation, Credentials before) throws IOException, InterruptedException {
         var file = invocation.get(CA_FILE);
+        boolean pinned = invocation.get(HASH).isPresent();
+        if (file.isPresent() && pinned) {
+            throw TakhinException.of(ErrorCode.USAGE, "--ca and --ca-hash exclude each other");
+        }
         if (file.isPresent()) {
             return Files.readString(Path.of(file.get()));
         }
-        if (!before.ca().isEmpty()) {
+        if (!before.ca().isEmpty() && !pinned) {
             return before.ca();
         }
         var endpoints = Connections.endpoints(invocation.globals());
@@ -139,6 +143,10 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         var presented = endpoint.isLocal()
                 ? Optional.<PresentedCa>empty()
                 : PresentedCa.of(endpoint, invocation.globals().timeoutOrDefault());
+        if (presented.isEmpty() && pinned) {
+            throw TakhinException.of(
+                    ErrorCode.REFUSED, endpoint + " presents no certificate authority to compare with --ca-hash");
+        }
         if (presented.isEmpty()) {
             // The password may be sent to any of them.
             for (var each : endpoints) {

@@ -82,7 +82,7 @@ record NewOffsetsRestore(
     private void create(Map<String, String> initial, boolean dryRun) {
         client.call(
                 AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(name, partitions, 0, initial, false, false, dryRun),
+                new TopicCreate.Request(name, partitions, 0, initial, false, dryRun),
                 invocation.globals().timeoutOrDefault());
     }
 }

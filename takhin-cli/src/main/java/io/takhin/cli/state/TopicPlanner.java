@@ -82,13 +82,7 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                 dryRun -> client.call(
                         AdminMethods.TOPIC_CREATE,
                         new TopicCreate.Request(
-                                topic.name(),
-                                topic.partitions(),
-                                topic.replicationFactor(),
-                                configs,
-                                false,
-                                false,
-                                dryRun),
+                                topic.name(), topic.partitions(), topic.replicationFactor(), configs, false, dryRun),
                         timeout));
     }
 

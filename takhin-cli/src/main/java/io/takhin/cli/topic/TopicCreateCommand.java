@@ -42,8 +42,6 @@ public record TopicCreateCommand(Clients clients) implements Command {
             .completing(TopicConfigs.SETTINGS);
     private static final Option<Boolean> IF_NOT_EXISTS =
             Option.flag("--if-not-exists", "succeed if an equal topic exists; one that differs is a conflict");
-    private static final Option<Boolean> NO_WAIT =
-            Option.flag("--no-wait", "return before every partition has a leader");
 
     private static final View<TopicCreate.Reply> VIEW =
             View.of(reply -> List.of(reply.topic().name()), TopicCreateCommand::layout);
@@ -59,7 +57,7 @@ public record TopicCreateCommand(Clients clients) implements Command {
                         + " topic it prints \"unchanged\" and exits 0; otherwise it prints the differences and"
                         + " exits 4.")
                 .arguments(TOPICS)
-                .options(PARTITIONS, REPLICATION, CONFIG, IF_NOT_EXISTS, NO_WAIT, DryRun.OPTION)
+                .options(PARTITIONS, REPLICATION, CONFIG, IF_NOT_EXISTS, DryRun.OPTION)
                 .exits(ExitCode.CONFLICT, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin topic create orders --partitions 12", "twelve partitions")
                 .example(
@@ -95,7 +93,6 @@ public record TopicCreateCommand(Clients clients) implements Command {
                 invocation.get(REPLICATION),
                 configs,
                 invocation.get(IF_NOT_EXISTS),
-                invocation.get(NO_WAIT),
                 invocation.get(DryRun.OPTION));
     }
 

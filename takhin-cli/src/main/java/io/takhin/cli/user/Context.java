@@ -4,7 +4,7 @@ package io.takhin.cli.user;
  * A named cluster.
  *
  * @param bootstrap its admin addresses, HOST:PORT with commas between
- * @param isProtected whether changes need {@code --confirm-cluster NAME}; {@code protected} in the file
+ * @param isProtected whether changes need {@code --confirm-context NAME}; {@code protected} in the file
  * @param login how its commands log in
  */
 public record Context(String name, String bootstrap, boolean isProtected, ContextLogin login) {

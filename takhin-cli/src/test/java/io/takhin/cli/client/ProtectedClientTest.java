@@ -74,12 +74,12 @@ class ProtectedClientTest {
             value = {
                 "topic create x|5",
                 "topic create x --yes|5",
-                "topic create x --confirm-cluster dev|5",
-                "topic create x --confirm-cluster prod|0",
+                "topic create x --confirm-context dev|5",
+                "topic create x --confirm-context prod|0",
                 "topic create x --dry-run|0",
                 "topic list|0",
                 "topic create x --context dev|0",
-                "topic create x --context dev --confirm-cluster prod|5",
+                "topic create x --context dev --confirm-context prod|5",
                 "topic create x --bootstrap prod:1|0",
                 "topic create x --bootstrap prod:1 --context prod|5",
             })
@@ -107,7 +107,7 @@ class ProtectedClientTest {
         cli.run("consume", "orders", "--group", "billing");
 
         // Then
-        assertEquals("takhin: context prod is protected; to change it, add --confirm-cluster prod\n", cli.err());
+        assertEquals("takhin: context prod is protected; to change it, add --confirm-context prod\n", cli.err());
     }
 
     @Test
@@ -120,7 +120,7 @@ class ProtectedClientTest {
         cli.run("topic", "create", "x");
 
         // Then
-        assertEquals("takhin: context prod is protected; to change it, add --confirm-cluster prod\n", cli.err());
+        assertEquals("takhin: context prod is protected; to change it, add --confirm-context prod\n", cli.err());
     }
 
     @Test

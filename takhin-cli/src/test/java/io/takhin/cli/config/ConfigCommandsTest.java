@@ -79,7 +79,7 @@ class ConfigCommandsTest {
         var cli = cli().env("TAKHIN_TIMEOUT", "5s").env("TAKHIN_KAFKA_LISTEN", "127.0.0.1:1");
 
         // When
-        cli.run("config", "explain", "--config", FILE, "--id", "9", "--color", "never");
+        cli.run("config", "explain", "--config", FILE, "--id", "9", "--insecure", "--color", "never");
 
         // Then
         var rows = cli.out().lines().map(line -> line.replaceAll(" +", " ")).toList();
@@ -89,6 +89,7 @@ class ConfigCommandsTest {
         assertTrue(rows.contains("--color never --color"), cli.out());
         assertTrue(rows.contains("--output table default"), cli.out());
         assertTrue(rows.contains("node.id 9 --id"), cli.out());
+        assertTrue(rows.contains("security.insecure true --insecure"), cli.out());
         assertTrue(rows.contains("kafka.listen 127.0.0.1:1 TAKHIN_KAFKA_LISTEN"), cli.out());
         assertTrue(rows.contains("kafka.advertised log7.example.com:9092 " + FILE + ":5"), cli.out());
         assertTrue(rows.contains("node.dataDir /var/lib/takhin default"), cli.out());

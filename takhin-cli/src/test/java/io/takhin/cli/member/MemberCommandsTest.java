@@ -137,7 +137,7 @@ class MemberCommandsTest {
                 "leader show",
                 "leader transfer 2",
                 "node list",
-                "node prune --min-voters 2",
+                "node prune --min-voters 2 --dry-run",
                 "add-voter 5 db5:7000",
                 "add-learner 5 db5:7000",
                 "add-voter 4",
@@ -246,7 +246,7 @@ class MemberCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"remove-server 3", "set-voters 1,2", "node prune --min-voters 1 --apply"})
+    @ValueSource(strings = {"remove-server 3", "set-voters 1,2", "node prune --min-voters 1"})
     void removesNobodyUnconfirmed(String line) {
         // Given
         var client = cluster();
@@ -269,7 +269,7 @@ class MemberCommandsTest {
         var cli = new CliRun(client);
 
         // When
-        var code = cli.run("node", "prune", "--min-voters", "1", "--apply", "--yes");
+        var code = cli.run("node", "prune", "--min-voters", "1", "--yes");
 
         // Then
         assertEquals(11, code.code());

@@ -120,7 +120,7 @@ final class ProgramPage {
                         + "seq 3 | takhin produce events\ntakhin consume events --from start --to end")
                 .paragraph("Save the address of a cluster and require confirmation for changes:")
                 .example("takhin context add prod --bootstrap db1:7070,db2:7070 --protected --use\n"
-                        + "takhin topic delete old --confirm-cluster prod")
+                        + "takhin topic delete old --confirm-context prod")
                 .paragraph("In a script, distinguish what can be retried:")
                 .example("""
                     takhin topic create events --if-not-exists || case $? in

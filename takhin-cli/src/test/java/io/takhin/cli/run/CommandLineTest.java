@@ -178,8 +178,7 @@ class CommandLineTest {
 
         // Then
         assertEquals(
-                List.of(new TopicCreate.Request("orders", 12, 3, Map.of("a", "b=c"), true, false, true)),
-                client.requests());
+                List.of(new TopicCreate.Request("orders", 12, 3, Map.of("a", "b=c"), true, true)), client.requests());
     }
 
     @ParameterizedTest

@@ -92,12 +92,6 @@ public record KafkaConfig(
         @Doc("Maximum size of all other requests; a larger one closes its connection. At most maxRequestBytes.")
         DataSize maxOtherRequestBytes,
 
-        @Limit("the connection is closed")
-        @Setting(value = "1000000", min = "1000", max = "100000000")
-        @Doc("Maximum number of fields in a request; one with more closes its connection. A partition has up to"
-                + " ten. The limit keeps small requests from expanding into many objects.")
-        int maxRequestFields,
-
         @Limit("no further request is read until memory is free")
         @Setting(value = "96MiB", min = "4MiB", max = "64GiB")
         @Doc("Memory for all requests together, half of it for those from one address; when it is used up, no"
@@ -113,12 +107,6 @@ public record KafkaConfig(
         @Setting(value = "1000", min = "0", max = "1000000")
         @Doc("Maximum number of fetch sessions, in which consumers send only changes.")
         int maxFetchSessions,
-
-        @Limit("clients request the rest")
-        @Setting(value = "2000", min = "1", max = "1000000")
-        @Doc("Maximum number of partitions in a response to DescribeTopicPartitions; clients request the rest"
-                + " separately.")
-        int maxDescribePartitions,
 
         @Limit("refused with POLICY_VIOLATION")
         @Setting(value = "10000", min = "1", max = "1000000")

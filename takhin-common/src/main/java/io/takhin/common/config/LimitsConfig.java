@@ -5,11 +5,6 @@ import io.takhin.common.json.Doc;
 /** Section {@code limits}. */
 @Doc("Limits for load. Requests over a limit are refused with \"overloaded\" and can be retried safely.")
 public record LimitsConfig(
-        @Limit("streams are not read until memory is free")
-        @Setting(value = "64MiB", min = "1MiB", max = "1GiB")
-        @Doc("Maximum size of unacknowledged batches from all produce streams of the admin RPC together.")
-        DataSize produceBytes,
-
         @Limit("refused as overloaded")
         @Setting(value = "64", min = "1", max = "10000")
         @Doc("Maximum number of consume streams of the admin RPC, each with a buffer of 1 MiB, and of concurrent"

@@ -10,12 +10,6 @@ public record ProbesConfig(
                 + " without authentication.")
         String listen,
 
-        @Limit("a new connection replaces an idle one of the address with the most connections, or is refused with"
-                + " HTTP status 503")
-        @Setting(value = "32", min = "1", max = "10000")
-        @Doc("Maximum number of connections.")
-        int maxConnections,
-
         @Setting("false")
         @Doc("Whether GET /metrics is served here too, without authentication: the metrics for Prometheus contain names"
                 + " of topics and consumer groups.")

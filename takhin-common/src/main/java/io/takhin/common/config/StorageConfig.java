@@ -14,10 +14,6 @@ public record StorageConfig(
         @Setting(value = "1s", min = "1ms", max = "1h") @Doc("The interval for flush: interval.")
         Duration flushInterval,
 
-        @Setting(value = "30s", min = "1s", max = "1h")
-        @Doc("How often manifests are stored; after a crash, a standalone node reads the records after them.")
-        Duration checkpointInterval,
-
         @Limit("records and new partitions are refused until more is free; consumer groups and transaction markers"
                 + " may use three quarters of it")
         @Setting(value = "256MiB", min = "1MiB")

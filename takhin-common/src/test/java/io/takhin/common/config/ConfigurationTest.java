@@ -62,11 +62,9 @@ class ConfigurationTest {
                                 Duration.ofMinutes(1),
                                 new DataSize(100 << 20),
                                 new DataSize(4 << 20),
-                                1_000_000,
                                 new DataSize(96 << 20),
                                 new DataSize(55 << 20),
                                 1000,
-                                2000,
                                 10_000),
                         "{listen: '0.0.0.0:0', advertised: 'k:9092', protocol: sasl-ssl, tlsCertificateFile: c.pem,"
                                 + " tlsKeyFile: k.pem, tlsClientAuth: required, tlsClientCaFile: ca.pem,"
@@ -75,9 +73,9 @@ class ConfigurationTest {
                                 + " tlsCertificateFile: e.pem, saslMechanisms: [PLAIN]}},"
                                 + " maxConnections: 3, maxConnectionsPerAddress: 2,"
                                 + " idleTimeout: 2s, receiveTimeout: 3s, maxRequestBytes: 5MiB,"
-                                + " maxOtherRequestBytes: 1MiB, maxRequestFields: 1001, requestMemory: 6MiB,"
+                                + " maxOtherRequestBytes: 1MiB, requestMemory: 6MiB,"
                                 + " maxFetchBytes: 8KiB, maxFetchSessions: 9,"
-                                + " maxDescribePartitions: 10, maxCreatePartitions: 11}",
+                                + " maxCreatePartitions: 11}",
                         new KafkaConfig(
                                 new HostPort("0.0.0.0", 0),
                                 "k:9092",
@@ -106,11 +104,9 @@ class ConfigurationTest {
                                 Duration.ofSeconds(3),
                                 new DataSize(5 << 20),
                                 new DataSize(1 << 20),
-                                1001,
                                 new DataSize(6 << 20),
                                 new DataSize(8 << 10),
                                 9,
-                                10,
                                 11)),
                 new Case(
                         "groups",
@@ -166,9 +162,9 @@ class ConfigurationTest {
                         new AdminConfig(new HostPort("::1", 7071), List.of("a", "b"), "/s", "c", "k", 9, 8)),
                 new Case(
                         "probes",
-                        new ProbesConfig("", 32, false, true),
-                        "{listen: '127.0.0.1:7080', maxConnections: 4}",
-                        new ProbesConfig("127.0.0.1:7080", 4, false, true)),
+                        new ProbesConfig("", false, true),
+                        "{listen: '127.0.0.1:7080'}",
+                        new ProbesConfig("127.0.0.1:7080", false, true)),
                 new Case(
                         "raft",
                         new RaftConfig(
@@ -209,7 +205,6 @@ class ConfigurationTest {
                         new StorageConfig(
                                 StorageConfig.Flush.ALWAYS,
                                 Duration.ofSeconds(1),
-                                Duration.ofSeconds(30),
                                 new DataSize(256 << 20),
                                 Duration.ofMinutes(1),
                                 Duration.ofSeconds(15),
@@ -217,13 +212,12 @@ class ConfigurationTest {
                                 new DataSize(10 << 20),
                                 Duration.ofDays(1),
                                 Duration.ofMinutes(15)),
-                        "{flush: interval, flushInterval: 20ms, checkpointInterval: 5s, freeSpaceReserve: 1GiB,"
+                        "{flush: interval, flushInterval: 20ms, freeSpaceReserve: 1GiB,"
                                 + " retentionCheckInterval: 2h, cleanerInterval: 3m, cleanerBuffer: 2MiB,"
                                 + " scrubRate: 1MiB, producerIdExpiry: 7d, maxTransactionTimeout: 1m}",
                         new StorageConfig(
                                 StorageConfig.Flush.INTERVAL,
                                 Duration.ofMillis(20),
-                                Duration.ofSeconds(5),
                                 new DataSize(1 << 30),
                                 Duration.ofHours(2),
                                 Duration.ofMinutes(3),
@@ -233,9 +227,9 @@ class ConfigurationTest {
                                 Duration.ofMinutes(1))),
                 new Case(
                         "limits",
-                        new LimitsConfig(new DataSize(64 << 20), 64, new DataSize(65 << 20)),
-                        "{produceBytes: 1MiB," + " consumeStreams: 12, decompressedBatchBytes: 4MiB}",
-                        new LimitsConfig(new DataSize(1 << 20), 12, new DataSize(4 << 20))),
+                        new LimitsConfig(64, new DataSize(65 << 20)),
+                        "{consumeStreams: 12, decompressedBatchBytes: 4MiB}",
+                        new LimitsConfig(12, new DataSize(4 << 20))),
                 new Case(
                         "logging",
                         new LoggingConfig(LoggingConfig.Format.AUTO, LoggingConfig.Level.INFO),

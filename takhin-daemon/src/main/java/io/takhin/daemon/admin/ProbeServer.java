@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin;
 
+import io.takhin.common.config.Limit;
 import io.takhin.daemon.admin.http.HttpExchange;
 import io.takhin.daemon.admin.http.HttpHandler;
 import io.takhin.daemon.admin.http.HttpLimits;
@@ -38,6 +39,12 @@ public final class ProbeServer implements AutoCloseable {
      */
     public record Result(boolean passed, String reason) {}
 
+    @Limit(
+            of = "Connections for health probes",
+            value = "a new connection replaces an idle one of the address with the most connections, or is refused"
+                    + " with HTTP status 503")
+    private static final int CONNECTIONS_MAX = 32;
+
     private static final String TYPE = "text/plain; charset=utf-8";
 
     private final HttpServer server;
@@ -51,10 +58,10 @@ public final class ProbeServer implements AutoCloseable {
      *
      * @throws IOException if the address can't be bound
      */
-    public static ProbeServer start(InetSocketAddress address, int maxConnections, Checks checks) throws IOException {
+    public static ProbeServer start(InetSocketAddress address, Checks checks) throws IOException {
         var limits = new HttpLimits(
-                maxConnections,
-                maxConnections,
+                CONNECTIONS_MAX,
+                CONNECTIONS_MAX,
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(60),

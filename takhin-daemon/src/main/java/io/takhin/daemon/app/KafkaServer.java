@@ -150,7 +150,7 @@ final class KafkaServer implements AutoCloseable {
                 ListenerLimits.DEFAULT.processors(),
                 requestBytes,
                 Math.min(requestBytes, kafka.maxOtherRequestBytes().bytesInt()),
-                kafka.maxRequestFields(),
+                ListenerLimits.fieldsMax(kafka.maxOtherRequestBytes().bytesInt()),
                 requestMemory,
                 ListenerLimits.IN_FLIGHT_MAX,
                 kafka.idleTimeout(),
@@ -258,7 +258,6 @@ final class KafkaServer implements AutoCloseable {
                 configuration.topics().autoCreate(),
                 kafka.maxFetchBytes().bytesInt(),
                 kafka.maxFetchSessions(),
-                kafka.maxDescribePartitions(),
                 kafka.maxCreatePartitions(),
                 logs,
                 brokerConfigs);

@@ -79,7 +79,7 @@ final class NodeChecks implements ProbeServer.Checks {
                     "probes.listen: unknown host " + wanted.get().host());
         }
         try {
-            var server = ProbeServer.start(address, configuration.probes().maxConnections(), this);
+            var server = ProbeServer.start(address, this);
             LOG.atInfo()
                     .addKeyValue(
                             "address",

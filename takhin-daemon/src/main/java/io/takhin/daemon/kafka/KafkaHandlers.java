@@ -94,8 +94,7 @@ public final class KafkaHandlers implements AutoCloseable {
                                 backend, settings.autoCreateTopics(), quotas::admitsNewTopic, new LoggedAddresses())),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_CLUSTER, cluster::describe),
                 new SimpleHandler<>(
-                        ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-                        new DescribeTopicPartitionsHandler(backend, settings.maxDescribePartitions())::handle),
+                        ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(backend)::handle),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_LOG_DIRS, cluster::describeLogDirs),
                 new SimpleHandler<>(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(backend, nodes)::handle),
                 new SimpleHandler<>(ApiKeys.ADD_RAFT_VOTER, voters::add),

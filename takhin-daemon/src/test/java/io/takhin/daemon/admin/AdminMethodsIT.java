@@ -52,7 +52,7 @@ class AdminMethodsIT {
     }
 
     private static TopicCreate.Request create(String name, int partitions, Map<String, String> configs, boolean ifNot) {
-        return new TopicCreate.Request(name, partitions, 0, configs, ifNot, false, false);
+        return new TopicCreate.Request(name, partitions, 0, configs, ifNot, false);
     }
 
     @Test
@@ -115,7 +115,7 @@ class AdminMethodsIT {
     @Test
     void changesNothingInADryRun() {
         // Given
-        var dry = new TopicCreate.Request("orders", 3, 0, Map.of(), false, false, true);
+        var dry = new TopicCreate.Request("orders", 3, 0, Map.of(), false, true);
 
         // When
         var checked = admin.client.call(AdminMethods.TOPIC_CREATE, dry, TIMEOUT);

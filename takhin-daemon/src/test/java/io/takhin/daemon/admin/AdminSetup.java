@@ -176,7 +176,7 @@ final class AdminSetup implements AutoCloseable {
     void topic(String name, int partitions) {
         client.call(
                 AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(name, partitions, 0, Map.of(), false, false, false),
+                new TopicCreate.Request(name, partitions, 0, Map.of(), false, false),
                 TIMEOUT);
     }
 

@@ -41,8 +41,7 @@ record AcknowledgedWrites(EmbeddedCluster cluster) {
         cluster.call(
                 cluster.running().getLast(),
                 AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(
-                        topic(number), 1, Math.min(3, cluster.ids().length), Map.of(), false, false, false));
+                new TopicCreate.Request(topic(number), 1, Math.min(3, cluster.ids().length), Map.of(), false, false));
         produce(values(number).toList());
     }
 

@@ -62,7 +62,7 @@ class BackupIT {
                 cluster.call(
                         1,
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false, false));
+                        new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false));
             }
             var bootstrap = Map.<String, Object>of(
                     "bootstrap.servers", cluster.kafka(1) + "," + cluster.kafka(2) + "," + cluster.kafka(3));
@@ -116,7 +116,7 @@ class BackupIT {
             cluster.call(
                     1,
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("orders", PARTITIONS, 3, Map.of(), false, false, false));
+                    new TopicCreate.Request("orders", PARTITIONS, 3, Map.of(), false, false));
             int first = cluster.leader("metadata");
             cluster.terminate(first);
             var acknowledged = new AtomicInteger();
@@ -168,10 +168,7 @@ class BackupIT {
             cluster.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
             cluster.startVoters(1);
             var configs = Map.of("retention.ms", "1", "segment.bytes", "1048576");
-            cluster.call(
-                    1,
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("orders", 1, 1, configs, false, false, false));
+            cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request("orders", 1, 1, configs, false, false));
             try (var producer = new KafkaProducer<>(
                     Map.of("bootstrap.servers", cluster.kafka(1)), new StringSerializer(), new StringSerializer())) {
                 for (int i = 0; i < 30; i++) {

@@ -89,7 +89,7 @@ class DamagedReplicaIT {
         cluster.call(
                 1,
                 AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(TOPIC, 1, 3, Map.of("segment.bytes", "1048576"), false, false, false));
+                new TopicCreate.Request(TOPIC, 1, 3, Map.of("segment.bytes", "1048576"), false, false));
         var config = Map.<String, Object>of("bootstrap.servers", bootstrap());
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             for (int n = 0; n < RECORDS; n++) {

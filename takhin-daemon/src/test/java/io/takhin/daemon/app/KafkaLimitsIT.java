@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -77,9 +78,7 @@ class KafkaLimitsIT {
                         "TAKHIN_KAFKA_MAX_FETCH_BYTES",
                         "16KiB",
                         "TAKHIN_KAFKA_MAX_CREATE_PARTITIONS",
-                        "10",
-                        "TAKHIN_KAFKA_MAX_DESCRIBE_PARTITIONS",
-                        "2"));
+                        "10"));
         try (var producer = producer(Map.of())) {
             producer.send(new ProducerRecord<>("t", 0, "k", "v")).get();
         }
@@ -287,8 +286,11 @@ class KafkaLimitsIT {
                     .get();
 
             // When
-            var described =
-                    admin.describeTopics(List.of("paged")).allTopicNames().get().get("paged");
+            var described = admin.describeTopics(
+                            List.of("paged"), new DescribeTopicsOptions().partitionSizeLimitPerResponse(2))
+                    .allTopicNames()
+                    .get()
+                    .get("paged");
 
             // Then
             assertEquals(5, described.partitions().size());

@@ -61,7 +61,7 @@ class MembershipIT {
             cluster.call(
                     1,
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(TOPIC, PARTITIONS, 3, Map.of(), false, false, false));
+                    new TopicCreate.Request(TOPIC, PARTITIONS, 3, Map.of(), false, false));
             var stop = new AtomicBoolean();
             var acknowledged = new ConcurrentLinkedQueue<String>();
             var failures = new ConcurrentLinkedQueue<Exception>();
@@ -131,7 +131,7 @@ class MembershipIT {
                             && cluster.call(4, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups().stream()
                                     .allMatch(group -> group.leader() != null
                                             && List.of("3", "4", "5").contains(group.leader())));
-            var topic = new TopicCreate.Request(TOPIC, PARTITIONS, 3, Map.of(), false, false, false);
+            var topic = new TopicCreate.Request(TOPIC, PARTITIONS, 3, Map.of(), false, false);
             assertEquals(
                     "orders",
                     cluster.call(5, AdminMethods.TOPIC_CREATE, topic).topic().name());

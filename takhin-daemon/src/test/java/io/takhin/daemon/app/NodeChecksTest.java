@@ -45,7 +45,7 @@ class NodeChecksTest {
     void listen() throws IOException {
         faults = new NodeFaults(directory, 0);
         checks = new NodeChecks(backend, faults, closed::get, () -> metrics);
-        server = ProbeServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4, checks);
+        server = ProbeServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), checks);
     }
 
     @AfterEach

@@ -107,7 +107,7 @@ class OidcIT {
             for (var topic : List.of("orders", "payroll")) {
                 operator.call(
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(topic, 1, 0, Map.of(), false, false, false),
+                        new TopicCreate.Request(topic, 1, 0, Map.of(), false, false),
                         TIMEOUT);
             }
             var acls = List.of("Group:shop", "User:oidc:app").stream()

@@ -116,10 +116,7 @@ class RecoveryIT {
             cluster.form();
             cluster.stop(1);
             cluster.awaitReady(2, 3, 4, 5);
-            cluster.call(
-                    2,
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("late", 10, 3, Map.of(), false, false, false));
+            cluster.call(2, AdminMethods.TOPIC_CREATE, new TopicCreate.Request("late", 10, 3, Map.of(), false, false));
             cluster.stop(2, 3, 4, 5);
             cluster.start(1, 2);
 
@@ -166,8 +163,6 @@ class RecoveryIT {
 
     private static void create(ClusterProcesses cluster, int node, String topic, int replicas) {
         cluster.call(
-                node,
-                AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(topic, 2, replicas, Map.of(), false, false, false));
+                node, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, 2, replicas, Map.of(), false, false));
     }
 }

@@ -102,7 +102,7 @@ class RevertedMetadataIT {
     }
 
     private void create(String topic, Map<String, String> configs) {
-        cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, 1, 1, configs, false, false, false));
+        cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, 1, 1, configs, false, false));
     }
 
     private void grow() {

@@ -159,9 +159,7 @@ class RevokedLoginsIT {
         operator.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(List.of(acl), List.of(), false), TIMEOUT);
         var following = new ConsumeRequest(List.of("followed"), List.of(), OffsetSpec.parse("end"), null, false, false);
         operator.call(
-                AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request("followed", 1, 0, Map.of(), false, false, false),
-                TIMEOUT);
+                AdminMethods.TOPIC_CREATE, new TopicCreate.Request("followed", 1, 0, Map.of(), false, false), TIMEOUT);
         operator.call(
                 SecurityMethods.SECURITY_AUTHORIZE,
                 new SecurityAuthorize.Request(Authorization.ENFORCE, false),

@@ -116,9 +116,7 @@ class StartAfterKillIT {
             for (int n = 0; n < TOPICS; n++) {
                 for (var name : new String[] {"live-" + n, "gone-" + n}) {
                     cluster.call(
-                            1,
-                            AdminMethods.TOPIC_CREATE,
-                            new TopicCreate.Request(name, 2, 1, Map.of(), false, false, false));
+                            1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(name, 2, 1, Map.of(), false, false));
                 }
             }
             var value = new byte[1000];

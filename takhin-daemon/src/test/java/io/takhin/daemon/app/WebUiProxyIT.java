@@ -127,9 +127,7 @@ class WebUiProxyIT {
                     new UserPut.Request("ops", PASSWORD, true, UserPut.Before.MISSING, false),
                     TIMEOUT);
             operator.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("t", 1, 1, Map.of(), false, false, false),
-                    TIMEOUT);
+                    AdminMethods.TOPIC_CREATE, new TopicCreate.Request("t", 1, 1, Map.of(), false, false), TIMEOUT);
             operator.call(
                     AdminMethods.RECORD_WRITE,
                     new RecordWrite.Request("t", null, null, new byte[] {'v'}, List.of(), false),

@@ -49,7 +49,7 @@ class WipedVoterIT {
         try (var cluster = new ClusterProcesses(directory, 3)) {
             // Given: records that only nodes 2 and 3 have, before node 3 loses its disk and node 2 stops
             cluster.startVoters(1, 2, 3);
-            var topic = new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false, false);
+            var topic = new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false);
             cluster.call(1, AdminMethods.TOPIC_CREATE, topic);
             var acknowledged = new ArrayList<>(produce(cluster, 0));
             cluster.kill(1);
@@ -86,8 +86,7 @@ class WipedVoterIT {
         try (var cluster = new ClusterProcesses(directory, 3)) {
             // Given
             cluster.startVoters(1, 2, 3);
-            cluster.call(
-                    1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false, false));
+            cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false));
             var acknowledged = produce(cluster, 0);
             var data = cluster.data(3);
             cluster.kill(3);

@@ -104,7 +104,7 @@ public final class KafkaTestNode implements AutoCloseable {
             case STANDALONE -> standalone(data, rules, self);
             case RAFT -> raft(data, rules, self);
         };
-        var kafka = new KafkaSettings(true, 55 << 20, 1000, 2000, 10_000, data.resolve("logs"), Map.of("node.id", "1"));
+        var kafka = new KafkaSettings(true, 55 << 20, 1000, 10_000, data.resolve("logs"), Map.of("node.id", "1"));
         var producerIds = new ProducerIds(backend);
         var nodes = new NodeRequests(backend);
         var audit = new AuditLog();

@@ -347,7 +347,7 @@ class ClusterFaultsIT {
         try (var admin = cluster.admin(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, partitions, NODES, Map.of(), false, false, false),
+                    new TopicCreate.Request(topic, partitions, NODES, Map.of(), false, false),
                     Duration.ofSeconds(30));
         }
     }

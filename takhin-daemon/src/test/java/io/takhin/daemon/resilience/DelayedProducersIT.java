@@ -111,9 +111,7 @@ class DelayedProducersIT {
                 var admin = cluster.admin(1)) {
             // Given
             admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("flood", 1, 2, Map.of(), false, false, false),
-                    TIMEOUT);
+                    AdminMethods.TOPIC_CREATE, new TopicCreate.Request("flood", 1, 2, Map.of(), false, false), TIMEOUT);
             ServeCluster.await("both nodes are healthy", () -> reasons(admin).isEmpty());
             admin.call(AdminMethods.NODE_DRAIN, new NodeDrain.Request("2", true, false, null), TIMEOUT);
 

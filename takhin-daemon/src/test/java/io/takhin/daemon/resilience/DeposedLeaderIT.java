@@ -44,7 +44,7 @@ class DeposedLeaderIT {
             try (var admin = cluster.admin(1)) {
                 admin.call(
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, 1, 3, Map.of(CONFIG, "1000000000"), false, false, false),
+                        new TopicCreate.Request(TOPIC, 1, 3, Map.of(CONFIG, "1000000000"), false, false),
                         Duration.ofSeconds(30));
             }
 
@@ -160,7 +160,7 @@ class DeposedLeaderIT {
         try (var admin = cluster.admin(without == 1 ? 2 : 1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, 1, 3, Map.of(), true, true, false),
+                    new TopicCreate.Request(topic, 1, 3, Map.of(), true, false),
                     Duration.ofSeconds(30));
         }
     }

@@ -102,7 +102,7 @@ class EndlessStateIT {
             try (var admin = cluster.admin(1)) {
                 admin.call(
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false, false),
+                        new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false),
                         Duration.ofSeconds(30));
             }
             useAll(cluster, 1);
@@ -141,7 +141,7 @@ class EndlessStateIT {
             try (var admin = cluster.admin(1)) {
                 admin.call(
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false, false),
+                        new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false),
                         Duration.ofSeconds(30));
             }
             commit(cluster, "kept", 1);
@@ -208,7 +208,7 @@ class EndlessStateIT {
             // Given
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false, false),
+                    new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false),
                     Duration.ofSeconds(30));
             useAll(cluster, 1);
 

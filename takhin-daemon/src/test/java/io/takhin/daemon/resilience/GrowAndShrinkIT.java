@@ -56,8 +56,7 @@ class GrowAndShrinkIT {
             // Given
             var operator = new RetryingOperator(cluster, System.out::println, betweenFaults);
             operator.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false, false));
+                    AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false));
             var load = new NumberedProducer.Load(
                     NumberedProducer.Load.DEFAULT.pauseNanos(),
                     0,

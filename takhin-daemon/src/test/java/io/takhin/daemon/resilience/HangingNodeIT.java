@@ -58,10 +58,7 @@ class HangingNodeIT {
         try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_ELECTION_TIMEOUT", "10s"));
                 var client = cluster.admin(1)) {
             // Given
-            client.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("t", 1, 3, Map.of(), false, false, false),
-                    TIMEOUT);
+            client.call(AdminMethods.TOPIC_CREATE, new TopicCreate.Request("t", 1, 3, Map.of(), false, false), TIMEOUT);
             client.call(AdminMethods.LEADER_TRANSFER, new LeaderTransfer.Request("2", false), TIMEOUT);
             awaitHealthy(client);
 
@@ -102,10 +99,7 @@ class HangingNodeIT {
         try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
                 var client = cluster.admin(1)) {
             // Given
-            client.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request("t", 3, 3, Map.of(), false, false, false),
-                    TIMEOUT);
+            client.call(AdminMethods.TOPIC_CREATE, new TopicCreate.Request("t", 3, 3, Map.of(), false, false), TIMEOUT);
             BooleanSupplier leads = () ->
                     client
                             .call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("t"), TIMEOUT)

@@ -134,10 +134,7 @@ class HostileConnectionsIT {
         try (var cluster = ServeCluster.start(directory, 1, program);
                 var admin = cluster.admin(1)) {
             // Given
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(TOPIC, 1, 1, Map.of(), false, false, false),
-                    BOUND);
+            admin.call(AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 1, Map.of(), false, false), BOUND);
             createGroup(cluster.bootstrap());
             var ports = cluster.ports(1);
             var producer = new NumberedProducer("p", TOPIC, 1, cluster.bootstrap());

@@ -184,10 +184,7 @@ class HostileRequestsIT {
     }
 
     private static void create(ServeCluster cluster, String topic, int partitions, Map<String, String> configs) {
-        call(
-                cluster,
-                AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(topic, partitions, 3, configs, false, false, false));
+        call(cluster, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, partitions, 3, configs, false, false));
     }
 
     private static <Q extends Record, R extends Record> void call(

@@ -141,10 +141,7 @@ class HostileUsersIT {
 
     private static void lock(HttpAdminClient operator) {
         for (var topic : List.of(TOPIC, Attackers.BULK)) {
-            call(
-                    operator,
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, 3, 3, Map.of(), false, false, false));
+            call(operator, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, 3, 3, Map.of(), false, false));
         }
         var start = new ConsumerGroupSeek.Request(
                 Attackers.GREEDY, List.of(Attackers.BULK), List.of(), OffsetSpec.parse("start"), null, false);

@@ -80,7 +80,7 @@ class LargeBatchesIT {
         try (var admin = cluster.admin(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(LARGE.topic(), 1, cluster.ids().size(), configs, false, false, false),
+                    new TopicCreate.Request(LARGE.topic(), 1, cluster.ids().size(), configs, false, false),
                     TIMEOUT);
         }
     }

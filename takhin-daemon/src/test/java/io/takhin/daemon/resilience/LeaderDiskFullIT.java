@@ -72,7 +72,7 @@ class LeaderDiskFullIT {
         try (var admin = cluster.admin(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(TOPIC, 1, NODES, Map.of(), false, false, false),
+                    new TopicCreate.Request(TOPIC, 1, NODES, Map.of(), false, false),
                     TIMEOUT);
             var topic = admin.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(TOPIC), TIMEOUT);
             return Integer.parseInt(

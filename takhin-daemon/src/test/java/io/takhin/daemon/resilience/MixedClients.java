@@ -82,7 +82,7 @@ final class MixedClients implements AutoCloseable {
         try (var admin = cluster.admin(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, PARTITIONS, 3, configs, false, false, false),
+                    new TopicCreate.Request(topic, PARTITIONS, 3, configs, false, false),
                     Duration.ofSeconds(30));
         }
     }

@@ -127,7 +127,7 @@ class MixedReleasesIT {
                     cluster,
                     id,
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, 1, 3, Map.of("retention.ms", "3600000"), false, false, false));
+                    new TopicCreate.Request(topic, 1, 3, Map.of("retention.ms", "3600000"), false, false));
             call(cluster, id, AdminMethods.TOPIC_ADD_PARTITIONS, new TopicAddPartitions.Request(topic, 2, false));
             call(
                     cluster,
@@ -160,7 +160,7 @@ class MixedReleasesIT {
                 cluster,
                 1,
                 AdminMethods.TOPIC_CREATE,
-                new TopicCreate.Request(topic, partitions, 3, Map.of(), false, false, false));
+                new TopicCreate.Request(topic, partitions, 3, Map.of(), false, false));
     }
 
     private static <Q extends Record, R extends Record> void call(

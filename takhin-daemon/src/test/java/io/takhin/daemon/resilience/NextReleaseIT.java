@@ -105,7 +105,7 @@ class NextReleaseIT {
 
     private static FollowingReader reader(ServeCluster cluster) {
         try (var admin = cluster.admin(1)) {
-            var create = new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false, false);
+            var create = new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false);
             admin.call(AdminMethods.TOPIC_CREATE, create, TIMEOUT);
         }
         return new FollowingReader(TOPIC, 1, cluster.bootstrap());

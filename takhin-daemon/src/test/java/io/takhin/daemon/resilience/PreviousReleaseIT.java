@@ -36,7 +36,7 @@ class PreviousReleaseIT {
             try (var admin = cluster.admin(1)) {
                 admin.call(
                         AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, 1, 1, Map.of(), false, false, false),
+                        new TopicCreate.Request(TOPIC, 1, 1, Map.of(), false, false),
                         TIMEOUT);
                 level = admin.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), TIMEOUT)
                         .featureLevel();

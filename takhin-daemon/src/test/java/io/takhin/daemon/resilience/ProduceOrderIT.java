@@ -49,7 +49,7 @@ class ProduceOrderIT {
             // Given
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(PARTITION.topic(), 1, 1, Map.of(), false, false, false),
+                    new TopicCreate.Request(PARTITION.topic(), 1, 1, Map.of(), false, false),
                     Duration.ofSeconds(30));
 
             // When

@@ -162,7 +162,7 @@ class SlowFollowerIT {
         try (var admin = cluster.admin(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, partitions, 3, Map.of(), false, false, false),
+                    new TopicCreate.Request(topic, partitions, 3, Map.of(), false, false),
                     Duration.ofSeconds(30));
         }
     }

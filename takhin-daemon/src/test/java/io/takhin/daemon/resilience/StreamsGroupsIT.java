@@ -133,7 +133,7 @@ class StreamsGroupsIT {
         try (var admin = cluster.admin(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false, false),
+                    new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false),
                     Duration.ofSeconds(30));
         }
     }

@@ -139,7 +139,7 @@ public record ConsumeCommand(Clients clients) implements Command {
     private static final Option<Optional<URI>> SCHEMA_REGISTRY = Option.value(
             "--schema-registry",
             "URL",
-            "address of the schema registry (default: TAKHIN_SCHEMA_REGISTRY)",
+            "the schema registry; implies --decode (default: TAKHIN_SCHEMA_REGISTRY)",
             Values::url);
     private static final Option<Boolean> WAIT_TOPIC =
             Option.flag("--wait-topic", "wait for topics that do not exist yet");
@@ -291,7 +291,7 @@ public record ConsumeCommand(Clients clients) implements Command {
     }
 
     private static RecordWriter decoding(Invocation invocation, RecordWriter writer) {
-        if (!invocation.get(DECODE)) {
+        if (!invocation.get(DECODE) && invocation.get(SCHEMA_REGISTRY).isEmpty()) {
             return writer;
         }
         var env = invocation.console().env();

@@ -25,9 +25,6 @@ public final class TopicCreate {
             @Doc("Whether to succeed if an equal topic exists; one that differs is a conflict.")
             boolean ifNotExists,
 
-            @Doc("Whether to return before every partition has a leader.")
-            boolean noWait,
-
             @Doc("Whether to check the request without changing anything.")
             boolean dryRun) {}
 

@@ -1,6 +1,7 @@
 package io.takhin.daemon.app.settings;
 
 import io.takhin.common.config.Configuration;
+import io.takhin.common.config.Limit;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
@@ -18,6 +19,11 @@ public final class AdminSettings {
 
     /** Memory for all parsed requests of the admin RPC together: two of maximum size. */
     private static final long REQUEST_BYTES = 32 << 20;
+
+    @Limit(
+            of = "Unacknowledged batches of all produce streams of the admin RPC",
+            value = "streams are not read until memory is free")
+    private static final long PRODUCE_BYTES_MAX = 64 << 20;
 
     /** What each consume stream adds to their pool. */
     private static final long CONSUME_STREAM_BYTES = 1 << 20;
@@ -58,9 +64,7 @@ public final class AdminSettings {
                 configuration.limits().consumeStreams(),
                 new AdminMemory(
                         memory.pool(MemoryShare.ADMIN_REQUESTS, REQUEST_BYTES),
-                        memory.pool(
-                                MemoryShare.PRODUCE_STREAMS,
-                                configuration.limits().produceBytes().bytes()),
+                        memory.pool(MemoryShare.PRODUCE_STREAMS, PRODUCE_BYTES_MAX),
                         memory.pool(
                                 MemoryShare.CONSUME_STREAMS,
                                 CONSUME_STREAM_BYTES * configuration.limits().consumeStreams()),

@@ -4,6 +4,7 @@ import io.takhin.common.config.Configuration;
 import io.takhin.common.config.DataSize;
 import io.takhin.common.config.HostPort;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.kafka.cluster.DescribeTopicPartitionsHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -52,7 +53,9 @@ public final class KafkaNames {
                 Map.entry("queued.max.request.bytes", bytes(kafka.requestMemory())),
                 Map.entry("fetch.max.bytes", bytes(kafka.maxFetchBytes())),
                 Map.entry("max.incremental.fetch.session.cache.slots", String.valueOf(kafka.maxFetchSessions())),
-                Map.entry("max.request.partition.size.limit", String.valueOf(kafka.maxDescribePartitions())),
+                Map.entry(
+                        "max.request.partition.size.limit",
+                        String.valueOf(DescribeTopicPartitionsHandler.PARTITIONS_MAX)),
                 Map.entry("group.max.size", String.valueOf(groups.maxSize())),
                 Map.entry("group.consumer.max.size", String.valueOf(groups.maxSize())),
                 Map.entry("group.min.session.timeout.ms", ms(groups.minSessionTimeout())),

@@ -15,10 +15,11 @@ public final class LogOptions {
 
     public static StorageOptions of(Configuration configuration, Path logs, MemoryBudget memory) {
         var storage = configuration.storage();
+        var usual = StorageOptions.in(logs);
         return new StorageOptions(
                 logs,
-                StorageOptions.in(logs).openThreads(),
-                storage.checkpointInterval(),
+                usual.openThreads(),
+                usual.checkpointInterval(),
                 storage.cleanerInterval(),
                 storage.cleanerBuffer().bytesInt(),
                 Math.min(

@@ -9,7 +9,6 @@ import java.util.Map;
  * @param autoCreateTopics whether to create missing topics on request
  * @param maxFetchBytes maximum size of a Fetch response, in bytes; a single larger batch is still returned
  * @param maxFetchSessions maximum number of incremental fetch sessions (KIP-227)
- * @param maxDescribePartitions maximum number of partitions in a DescribeTopicPartitions response
  * @param maxCreatePartitions maximum number of partitions that one request may create
  * @param logDirectory directory of the partition logs, reported by DescribeLogDirs
  * @param brokerConfigs the node's configs by Kafka's names; read-only
@@ -18,7 +17,6 @@ public record KafkaSettings(
         boolean autoCreateTopics,
         int maxFetchBytes,
         int maxFetchSessions,
-        int maxDescribePartitions,
         int maxCreatePartitions,
         Path logDirectory,
         Map<String, String> brokerConfigs) {

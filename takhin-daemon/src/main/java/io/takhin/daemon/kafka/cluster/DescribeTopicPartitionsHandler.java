@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.cluster;
 
+import io.takhin.common.config.Limit;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -24,12 +25,11 @@ import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 import org.apache.kafka.common.requests.RequestContext;
 
-/**
- * DescribeTopicPartitions: describes topics in pages, ordered by name (KIP-966).
- *
- * @param partitionsMax maximum number of partitions in a page
- */
-public record DescribeTopicPartitionsHandler(Partitions backend, int partitionsMax) {
+/** DescribeTopicPartitions: describes topics in pages, ordered by name (KIP-966). */
+public record DescribeTopicPartitionsHandler(Partitions backend) {
+
+    @Limit(of = "Partitions in a response to DescribeTopicPartitions", value = "clients request the rest")
+    public static final int PARTITIONS_MAX = 2000;
 
     public CompletableFuture<Reply> handle(RequestContext context, DescribeTopicPartitionsRequest request) {
         var data = request.data();
@@ -38,7 +38,7 @@ public record DescribeTopicPartitionsHandler(Partitions backend, int partitionsM
             throw new InvalidRequestException("the cursor's partition is negative");
         }
         var image = backend.metadata();
-        var page = new Page(Math.clamp(data.responsePartitionLimit(), 1, partitionsMax));
+        var page = new Page(Math.clamp(data.responsePartitionLimit(), 1, PARTITIONS_MAX));
         for (var name : names(image, data)) {
             int from = cursor != null && name.equals(cursor.topicName()) ? cursor.partitionIndex() : 0;
             if (!page.add(image, name, from)) {

@@ -34,12 +34,17 @@ public record ListenerLimits(
             value = "the connection is not read until some are answered")
     public static final int IN_FLIGHT_MAX = 64;
 
+    @Limit(
+            of = "Fields in a Kafka request, or one for each 4 bytes of a raised kafka.maxOtherRequestBytes",
+            value = "the connection is closed")
+    private static final int FIELDS_MAX = 1 << 20;
+
     /** The defaults of the configuration. */
     public static final ListenerLimits DEFAULT = new ListenerLimits(
             Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 32),
             100 << 20,
             4 << 20,
-            1_000_000,
+            FIELDS_MAX,
             96 << 20,
             IN_FLIGHT_MAX,
             Duration.ofMinutes(10),
@@ -59,5 +64,10 @@ public record ListenerLimits(
         if (smallRequestBytesMax < 1 || maxRequestBytes < smallRequestBytesMax) {
             throw new IllegalArgumentException("a small request is at most as large as a Produce request");
         }
+    }
+
+    /** The limit of fields that goes with a maximum size of requests other than Produce. */
+    public static int fieldsMax(int smallRequestBytesMax) {
+        return Math.max(FIELDS_MAX, smallRequestBytesMax / 4);
     }
 }

@@ -101,7 +101,7 @@ class FetchHandlerTest {
     @Test
     void limitsTheWaitByThePartitionsOfTheSession() throws Exception {
         // Given
-        var settings = new KafkaSettings(false, 1000, 10, 1, 1, Path.of("logs"), Map.of());
+        var settings = new KafkaSettings(false, 1000, 10, 1, Path.of("logs"), Map.of());
         try (var handler = new FetchHandler(backend(), backend(), settings)) {
             var context = TestContexts.of(ApiKeys.FETCH, VERSION);
             var opened = (FetchResponse) ((Reply.Answer)
