@@ -57,6 +57,11 @@ final class Handovers {
                     missing.stream()
                             .map(partition -> topic.partition(partition.partition()))
                             .toList()));
+            // It opens further partitions if the topic has just got more, or was dropped while their logs are still
+            // there.
+            if (next.partitionsOf(topic).filter(id -> !before.has(id)).count() > missing.size()) {
+                effects.add(new LogEffect.Place(topic));
+            }
         }
         return Optional.of(new Adoption(next, effects));
     }

@@ -86,10 +86,7 @@ final class SimulatedOperators {
         }
         var topic = topics.get(random.nextInt(topics.size()));
         return switch (random.nextInt(10)) {
-            case 0, 1 -> {
-                deleted.add(topic.id());
-                yield new MetadataCommand.DeleteTopic(topic.id());
-            }
+            case 0, 1 -> deletion(topic.id());
             case 2 ->
                 new MetadataCommand.AddPartitions(topic.id(), Math.min(topic.partitionCount() + 1, PARTITIONS_MAX));
             case 3, 4 ->
@@ -112,6 +109,12 @@ final class SimulatedOperators {
                         .forEach(command -> propose(leader.get(), DataGroup.toBytes(command)));
             }
         }
+    }
+
+    /** The command that deletes a topic, whose records may be lost from now on. */
+    MetadataCommand deletion(TopicId topic) {
+        deleted.add(topic);
+        return new MetadataCommand.DeleteTopic(topic);
     }
 
     private static DataGroupImage imageOf(SimulatedReplica replica) {

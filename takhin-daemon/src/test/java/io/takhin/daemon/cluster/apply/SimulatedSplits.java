@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.placement.HandoverRunner;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
@@ -13,6 +14,7 @@ import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -107,12 +109,29 @@ final class SimulatedSplits implements HandoverRunner.DataGroups {
         cluster.losePower();
     }
 
+    /** Lets the deletion of a topic overtake its adoption by a data group that has other partitions of it. */
+    private void deleteFirst(int group, TopicId topic) throws IOException {
+        propose(cluster.operators().deletion(topic));
+        await(() -> cluster.leader("data-" + group)
+                .filter(leader ->
+                        cluster.metadataOn(leader.node()).image().topic(topic).isEmpty())
+                .isPresent());
+        cluster.operators().reconcile();
+        command(group, new DataCommand.ForgetProducers(0));
+    }
+
     private void propose(MetadataCommand command) {
         cluster.leader("metadata").ifPresent(leader -> leader.raft().propose(MetadataGroup.toBytes(command), _ -> {}));
     }
 
     @Override
     public CommandReply command(int group, DataCommand command) throws IOException {
+        if (command instanceof DataCommand.Adopt(var topics)
+                && !topics.isEmpty()
+                && Collections.frequency(topics.getFirst().topic().groups(), group) > 1
+                && cluster.random().nextBoolean()) {
+            deleteFirst(group, topics.getFirst().topic().id());
+        }
         var answer = new AtomicReference<byte[]>();
         cluster.leader("data-" + group)
                 .orElseThrow(() -> new IOException("no leader"))

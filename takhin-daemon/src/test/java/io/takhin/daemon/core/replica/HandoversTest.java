@@ -75,4 +75,24 @@ class HandoversTest {
         assertEquals(target.generation(PARTITION), after.generation(PARTITION));
         assertTrue(after.has(PARTITION));
     }
+
+    @Test
+    void anAdoptionResetsTheLogsOfOtherPartitionsThatItOpens() {
+        // Given: the target has dropped the topic, of which it had partition 1
+        var topic = new TopicState(ID, "orders", List.of(0, 1), 3, new TreeMap<>(), 0, null);
+        var released = DataSnapshot.released(DataGroupImage.empty(0).with(topic, 1), List.of(PARTITION), 1)
+                .getFirst()
+                .partitions();
+        var after = new HandoverStep(0, 1, List.of(PARTITION), 1000).handedOver(topic, 0);
+
+        // When
+        var adoption = Handovers.adopt(
+                DataGroupImage.empty(1),
+                TARGET_TERM,
+                new DataCommand.Adopt(List.of(new DataSnapshot.Topic(after, 2, released))));
+
+        // Then
+        assertEquals(
+                new LogEffect.Place(after), adoption.orElseThrow().effects().getLast());
+    }
 }
