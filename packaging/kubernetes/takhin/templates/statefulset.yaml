@@ -127,7 +127,7 @@ spec:
               value: "true"
             {{- range $variable, $value := .Values.env }}
             - name: {{ $variable }}
-              value: {{ $value | quote }}
+              value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
             {{- end }}
           ports:
             - {name: kafka, containerPort: 9092}
