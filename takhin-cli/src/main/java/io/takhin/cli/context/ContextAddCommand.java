@@ -57,7 +57,8 @@ public final class ContextAddCommand implements Command {
         return Description.of("context add", "save the addresses of a cluster under a name")
                 .details("Contexts are stored in ~/.config/takhin/contexts.yaml. The cluster is not contacted.")
                 .details("In a protected context every change is refused, exit 5, unless --confirm-context NAME is"
-                        + " given; --yes is not enough. Read-only commands and --dry-run need no confirmation.")
+                        + " given; --yes is not enough. Read-only commands and --dry-run need no confirmation."
+                        + " That also holds if one of its addresses is given without a context.")
                 .details("Adding an equal context prints \"unchanged\" and exits 0; one that differs is a conflict,"
                         + " exit 4, unless --replace is given.")
                 .details("With --token-file, --token-command or --issuer, commands need no takhin login. They get the"

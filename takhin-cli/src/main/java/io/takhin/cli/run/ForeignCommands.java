@@ -38,7 +38,28 @@ final class ForeignCommands {
             Map.entry("profile", "context list"),
             Map.entry("agent|(redpanda )?start", "serve"));
 
+    private static final Map<String, String> OPTIONS = Map.of(
+            "--brokers",
+            "--bootstrap",
+            "--bootstrap-server",
+            "--bootstrap",
+            "--endpoints",
+            "--bootstrap",
+            "--profile",
+            "--context",
+            "--write-out",
+            "--output",
+            "--replicas",
+            "--replication-factor",
+            "--superuser",
+            "--super");
+
     private ForeignCommands() {}
+
+    /** The option for another name of it. */
+    static Optional<String> option(String name) {
+        return Optional.ofNullable(OPTIONS.get(name));
+    }
 
     /** The command for the words of a line that takhin does not know. */
     static Optional<String> meant(List<String> words) {

@@ -129,7 +129,10 @@ record ParseErrors(Catalogue catalogue) {
         if (word.startsWith("-") && word.length() > 1) {
             var name = word.contains("=") ? word.substring(0, word.indexOf('=')) : word;
             Collection<String> names = spec.optionsMap().keySet();
-            return usage("unknown option " + name, spec, Suggestion.of(name, names));
+            return usage(
+                    "unknown option " + name,
+                    spec,
+                    ForeignCommands.option(name).filter(names::contains).or(() -> Suggestion.of(name, names)));
         }
         if (spec.subcommands().isEmpty()) {
             return usage("unexpected argument \"" + word + "\"", spec, Optional.empty());

@@ -2,7 +2,9 @@ package io.takhin.cli.user;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,10 +82,28 @@ public final class Target {
         return known;
     }
 
-    /** The name required to confirm changes, if the context is protected. */
+    /**
+     * The name required to confirm changes, if the context is protected. Without a context, a protected one with any of
+     * the same addresses counts.
+     */
     public Optional<String> protectedName() {
         var context = resolve().context();
-        return context != null && context.isProtected() ? Optional.of(context.name()) : Optional.empty();
+        return (context == null ? withSameAddress() : Stream.of(context))
+                .filter(Context::isProtected)
+                .map(Context::name)
+                .findFirst();
+    }
+
+    private Stream<Context> withSameAddress() {
+        var addresses = List.of(resolve().bootstrap().split(",", -1));
+        try {
+            return contexts().all().stream()
+                    .filter(context ->
+                            Stream.of(context.bootstrap().split(",", -1)).anyMatch(addresses::contains));
+        } catch (TakhinException unreadable) {
+            // Addresses are the way to reach a cluster while the file is broken.
+            return Stream.empty();
+        }
     }
 
     /** A single address of the same cluster, under the same context. */

@@ -80,7 +80,9 @@ class ProtectedClientTest {
                 "topic list|0",
                 "topic create x --context dev|0",
                 "topic create x --context dev --confirm-context prod|5",
-                "topic create x --bootstrap prod:1|0",
+                "topic create x --bootstrap other:1|0",
+                "topic create x --bootstrap other:1,prod:1|5",
+                "topic create x --bootstrap prod:1 --confirm-context prod|0",
                 "topic create x --bootstrap prod:1 --context prod|5",
             })
     void changesAProtectedClusterOnlyWhenItsNameIsGiven(String line, int expected) {
