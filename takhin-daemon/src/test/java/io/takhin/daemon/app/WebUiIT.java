@@ -127,6 +127,14 @@ class WebUiIT {
                                         node.id(), "up", RecordShape.enumName(node.role()), leads(leaders, node.id())));
                     },
                     () -> tab.texts("tr[data-test=node] > :nth-child(-n+4)"));
+            awaitEqual(
+                    () -> {
+                        var topics = cluster.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false))
+                                .topics();
+                        return Stream.of(
+                                String.join(", ", cluster.kafka(1), cluster.kafka(2), cluster.kafka(3)), topics.size());
+                    },
+                    () -> tab.texts("[aria-label=Cluster] .facts > :is(:nth-child(2), :nth-child(3)) dd"));
 
             tab.evaluate("location.hash = '#/topics'");
             awaitEqual(

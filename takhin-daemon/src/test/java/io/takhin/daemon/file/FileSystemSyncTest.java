@@ -1,6 +1,7 @@
 package io.takhin.daemon.file;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import uk.org.webcompere.systemstubs.properties.SystemProperties;
 
 class FileSystemSyncTest {
 
@@ -33,5 +35,13 @@ class FileSystemSyncTest {
     @Test
     void isNotThereForADirectoryThatIsNot() {
         assertTrue(FileSystemSync.open(directory.resolve("missing")).isEmpty());
+    }
+
+    @Test
+    void isAbsentOnOtherSystems() throws Exception {
+        new SystemProperties("os.name", "Mac OS X").execute(() -> {
+            assertFalse(LibC.available());
+            assertTrue(OperatingSystem.current().fileSystemOf(directory).isEmpty());
+        });
     }
 }

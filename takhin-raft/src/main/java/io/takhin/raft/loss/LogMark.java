@@ -96,6 +96,10 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
 
     /** The variant bits of a UUID keep it apart from the constants. */
     private static long readBoot() {
+        // As on other systems than Linux; the daemon's OperatingSystem has the same switch.
+        if (Boolean.getBoolean("takhin.portable")) {
+            return UNKNOWN_BOOT;
+        }
         try (var lines = Files.newBufferedReader(Path.of("/proc/sys/kernel/random/boot_id"))) {
             return UUID.fromString(String.valueOf(lines.readLine())).getLeastSignificantBits();
         } catch (IOException | IllegalArgumentException e) {
