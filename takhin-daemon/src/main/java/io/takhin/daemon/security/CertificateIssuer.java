@@ -34,6 +34,9 @@ final class CertificateIssuer {
     /** Allowed difference between the clocks of nodes. */
     private static final Duration SKEW = Duration.ofHours(1);
 
+    /** A CA is never replaced, so it must be valid even if the clock was ahead at its creation. */
+    private static final Instant CA_START = Instant.parse("2000-01-01T00:00:00Z");
+
     private static final int SERIAL_BITS = 127;
 
     private CertificateIssuer() {}
@@ -43,7 +46,7 @@ final class CertificateIssuer {
         var subject = new X500Principal("CN=" + name);
         return sign(signer, () -> {
             var builder = new JcaX509v3CertificateBuilder(
-                    subject, serial(), Date.from(now.minus(SKEW)), Date.from(now.plus(validity)), subject, key);
+                    subject, serial(), Date.from(CA_START), Date.from(now.plus(validity)), subject, key);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
             builder.addExtension(

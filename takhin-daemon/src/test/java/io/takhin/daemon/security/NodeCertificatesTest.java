@@ -179,6 +179,19 @@ class NodeCertificatesTest {
     }
 
     @Test
+    void aCaIsValidAlthoughTheClockWasAheadAtItsCreation() {
+        // When
+        var early = ClusterCa.create("c1", Instant.now().plus(Duration.ofDays(30)));
+
+        // Then
+        assertTrue(Pem.certificates(early.certificate())
+                .getFirst()
+                .getNotBefore()
+                .toInstant()
+                .isBefore(Instant.now()));
+    }
+
+    @Test
     void replacesACertificateThatIsNotValidYet() throws IOException {
         // Given: the clock was ahead when it was issued
         var node = open("ahead");
