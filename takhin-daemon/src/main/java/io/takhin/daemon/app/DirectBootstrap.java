@@ -69,7 +69,8 @@ record DirectBootstrap(
                 LogOptions.of(configuration, data.resolve("logs"), memory)
                         .standalone(StandaloneFiles.syncedOffsets(data)),
                 rules,
-                ChroniclePartitionTable.open(meta));
+                ChroniclePartitionTable.open(meta),
+                Clock.systemUTC());
         var ports = new DirectPorts(
                 logs,
                 rules,

@@ -42,6 +42,7 @@ import io.takhin.daemon.mirror.MirrorPorts;
 import io.takhin.daemon.mirror.Mirrors;
 import io.takhin.daemon.mirror.SourceTokens;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.MirrorAdmin;
 import io.takhin.daemon.port.ProbeCheck;
@@ -52,7 +53,6 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -359,7 +359,7 @@ final class KafkaServer implements AutoCloseable {
                 "transactions",
                 Problem.TRANSACTION_OVERDUE,
                 new TransactionCheck(
-                        backend, nodes, transactions, both.settler(), this::transactions, InstantSource.system())));
+                        backend, nodes, transactions, both.settler(), this::transactions, ClusterClock.SYSTEM)));
         return checks;
     }
 

@@ -18,6 +18,7 @@ import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.security.SecurityState;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.Metadata;
 import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.port.security.AnonymousClients;
@@ -81,7 +82,7 @@ final class NodeSecurity implements AutoCloseable {
         var oidc = OidcSettings.of(configuration.oidc());
         this.provider = oidc.isEmpty()
                 ? null
-                : new OidcProvider(oidc.get(), data.resolve(SecurityFiles.PROVIDER_KEYS), InstantSource.system());
+                : new OidcProvider(oidc.get(), data.resolve(SecurityFiles.PROVIDER_KEYS), ClusterClock.SYSTEM);
         this.certificates = certificates;
         this.data = data;
         this.enforced = Marker.at(data.resolve(SecurityFiles.ENFORCED));
@@ -138,7 +139,7 @@ final class NodeSecurity implements AutoCloseable {
                 new ClusterCa(certificates),
                 anonymous,
                 quotas,
-                InstantSource.system(),
+                ClusterClock.SYSTEM,
                 provider());
     }
 

@@ -22,6 +22,7 @@ import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.metadata.ChroniclePartitionTable;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.LogStore;
@@ -32,7 +33,6 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -94,7 +94,8 @@ final class RaftBootstrap implements AutoCloseable {
         var logs = new DiskLogStore(
                 LogOptions.of(configuration, data.resolve("logs"), memory),
                 rules,
-                ChroniclePartitionTable.open(data.resolve("meta")));
+                ChroniclePartitionTable.open(data.resolve("meta")),
+                ClusterClock.SYSTEM);
         var space = new FreeSpaceGuard(
                 FreeSpace.of(data), configuration.storage().freeSpaceReserve().bytes());
         var capacity = ProcessLimits.partitions(memory);
@@ -103,7 +104,7 @@ final class RaftBootstrap implements AutoCloseable {
                 logs,
                 rules,
                 faults,
-                Clock.systemUTC(),
+                ClusterClock.SYSTEM,
                 self,
                 condition,
                 space,

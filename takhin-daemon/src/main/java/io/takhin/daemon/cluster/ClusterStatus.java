@@ -7,7 +7,6 @@ import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
-import io.takhin.daemon.cluster.membership.ApplyLag;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.membership.NodeStatus;
@@ -40,7 +39,7 @@ record ClusterStatus(
         StartupCatchUp catchUp,
         PeerRegistry registry,
         LostEntries lostEntries,
-        ApplyLag applyLag,
+        Supplier<List<Health.Reason>> polled,
         BooleanSupplier forming,
         BooleanSupplier cleared) {
 
@@ -110,7 +109,7 @@ record ClusterStatus(
     private List<Health.Reason> problems() {
         var problems = new ArrayList<Health.Reason>();
         registry.problems().forEach(text -> problems.add(Problem.NODE_REFUSED.reason(text)));
-        Stream.of(registry.failedLinks(), lostEntries.problems(), applyLag.problems())
+        Stream.of(polled.get(), lostEntries.problems())
                 .flatMap(List::stream)
                 .forEach(own -> problems.add(own.on(options.nodeId())));
         for (var voter : groups.metadata().voters()) {

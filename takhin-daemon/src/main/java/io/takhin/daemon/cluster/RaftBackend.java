@@ -166,7 +166,7 @@ public final class RaftBackend implements Backend {
                 catchUp,
                 registry,
                 member.lostEntries(),
-                member.applyLag(),
+                member::problems,
                 member::isForming,
                 member::isCleared);
         this.isolation = new IsolationDetector(groups, options.tuning().electionMax());

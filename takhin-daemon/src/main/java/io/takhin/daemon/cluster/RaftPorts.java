@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeCondition;
@@ -10,7 +11,6 @@ import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.port.metadata.MetadataStore;
-import java.time.Clock;
 import java.util.function.Supplier;
 
 /**
@@ -34,7 +34,7 @@ public record RaftPorts(
         ReplicaStore logs,
         TopicConfigRules rules,
         FaultHandler faults,
-        Clock clock,
+        ClusterClock clock,
         Supplier<ClusterView.Node> self,
         Supplier<NodeCondition> condition,
         FreeSpaceGuard space,

@@ -20,6 +20,7 @@ import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.SalvageRequest;
+import io.takhin.daemon.protocol.KafkaTime;
 import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -39,6 +40,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -95,17 +97,18 @@ public final class DiskLogStore implements ReplicaStore {
 
     /** Creates a store for the directory of a stopped node. Nothing is read from disk before {@link #open}. */
     public DiskLogStore(StorageOptions options, KafkaTopicConfigRules rules) {
-        this(options, rules, PartitionTable.onHeap());
+        this(options, rules, PartitionTable.onHeap(), InstantSource.system());
     }
 
     /** Creates a store that keeps the summaries of its resting logs in a table, and closes that with itself. */
-    public DiskLogStore(StorageOptions options, KafkaTopicConfigRules rules, PartitionTable table) {
+    public DiskLogStore(
+            StorageOptions options, KafkaTopicConfigRules rules, PartitionTable table, InstantSource clock) {
         this(
                 options,
                 rules,
                 table,
                 openMax(ProcessLimits.read(), options.memory()),
-                Time.SYSTEM,
+                new KafkaTime(clock),
                 new ScheduledThreadPoolExecutor(
                         BACKGROUND_THREADS,
                         Thread.ofPlatform().daemon().name("takhin-log-", 0).factory(),
@@ -131,7 +134,7 @@ public final class DiskLogStore implements ReplicaStore {
                 new LogOpener(time, background),
                 new OpenLogs(sync, synced, () -> openMax.applyAsInt(logs.size()), time),
                 synced,
-                new Trash(options.directory(), time),
+                new Trash(options.directory(), KafkaTime.local(time)),
                 new DamageReports(),
                 new LogHasher(options.decompressedBytesMax(), options.cleanerBufferBytes()),
                 () -> keepsTails,

@@ -5,10 +5,12 @@ import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.HeapMetadataStore;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.PartitionCapacity;
+import io.takhin.daemon.port.log.PartitionTable;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.storage.DiskLogStore;
@@ -143,13 +145,14 @@ final class RaftFixture {
             FaultHandler faults,
             UnaryOperator<ReplicaStore> logs,
             FreeSpaceGuard space,
-            Clock clock)
+            Clock local)
             throws IOException {
         var rules = new KafkaTopicConfigRules(Map.of());
+        var clock = new ClusterClock(local);
         var ports = new RaftPorts(
                 new HeapMetadataStore(),
-                logs.apply(
-                        new DiskLogStore(StorageOptions.in(options.directory().resolve("logs")), rules)),
+                logs.apply(new DiskLogStore(
+                        StorageOptions.in(options.directory().resolve("logs")), rules, PartitionTable.onHeap(), clock)),
                 rules,
                 faults,
                 clock,

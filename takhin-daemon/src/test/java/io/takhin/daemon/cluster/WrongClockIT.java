@@ -27,11 +27,16 @@ class WrongClockIT {
     @Test
     void recordsExpireOnlyByTheClocksOfAMajority(@TempDir Path directory) throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1, RaftFixture.forgetful())) {
-            // Given
+            // Given: a record that a slow leader has stamped
             var topic = new NewTopic("orders", 1, 3, Map.of("message.timestamp.type", "LogAppendTime"));
             var partition = done(cluster.node(1).createTopic(topic, ChangeOptions.DEFAULT))
                     .partition(0);
             int leader = cluster.leader(partition);
+            cluster.skew(leader, MONTH.negated());
+            await(
+                    "a warning of the slow leader",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> warning(cluster).equals(List.of(leader)));
             done(cluster.node(leader)
                     .append(partition, new AppendRequest(Records.batch("a"), AppendOrigin.CLIENT, true, false)));
             var log = cluster.node(leader)

@@ -37,6 +37,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("RepeatedRecoveriesTest", "seeds=10"),
             simulation("LaggingHandoversTest", "seeds=10"),
             simulation("LastCopiesTest", "seeds=20"),
+            simulation("WrongClocksTest", "seeds=10"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),
             daemon("GrowAndShrinkIT", "restarts=true"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.admin;
 
+import io.takhin.common.admin.cluster.Health;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.group.DataGroupMember;
@@ -145,14 +146,16 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
         this.own = new OwnStatus(
                 options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
-        this.clocks = new MemberClocks(groups.metadata(), monitor, clock);
+        this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
         this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
 
-    /** Tracks which replicas of this node apply slowly. */
-    public ApplyLag applyLag() {
-        return applyLag;
+    /** The problems of this node that its polls find. */
+    public List<Health.Reason> problems() {
+        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Tracks which members are reachable. */
@@ -256,11 +259,8 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** Polls the peers' status, and updates it with what this node knows as a leader. */
     private void pollMembers() {
         applyLag.update();
-        var now = ports.condition()
-                .get()
-                .with(registry.failedLinks())
-                .with(applyLag.problems())
-                .with(clocks.problems());
+        clocks.update();
+        var now = ports.condition().get().with(problems());
         conditionNanos = time.nanoTime();
         condition = now;
         monitor.followersAnswered(lag.led());
@@ -317,6 +317,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     }
 
     private void statusReceived(NodeStatus member) {
+        clocks.update();
         registry.statusReceived(member);
         locations.reports().statusReceived(member);
         removal.check(member);

@@ -67,7 +67,7 @@ record OwnStatus(
                 offline.isEmpty() ? null : offline,
                 groups.producers().usedPercent(),
                 lostEntries.blocked(),
-                ports.clock().millis(),
+                ports.clock().local().millis(),
                 addresses.moved());
     }
 

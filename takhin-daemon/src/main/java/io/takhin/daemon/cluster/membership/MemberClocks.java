@@ -1,22 +1,79 @@
 package io.takhin.daemon.cluster.membership;
 
+import static io.takhin.daemon.port.ClusterClock.SKEW_MS_MAX;
+
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.daemon.port.ClusterClock;
+import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.group.RaftReplica;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /**
- * Compares this node's wall clock with those of the metadata group's voters, so that wrong clocks of a minority can't
- * make records expire. Thread-safe; does not block.
+ * Compares this node's wall clock with those of the metadata group's voters, and sets its {@link ClusterClock}, so that
+ * wrong clocks of a minority can't make records expire. Thread-safe.
  */
-public record MemberClocks(RaftReplica group, MemberMonitor monitor, Clock clock) {
+public final class MemberClocks {
 
-    /** Far more than synchronized clocks differ by, or than a status is delayed. */
-    private static final long SKEW_MS_MAX = Duration.ofMinutes(1).toMillis();
+    /**
+     * The monotonic clock stops while a machine is suspended, so until the next polls its wall clock only seems to be
+     * ahead.
+     */
+    private static final long AHEAD_FOR_MS = 3_000;
+
+    private final RaftReplica group;
+    private final MemberMonitor monitor;
+    private final ClusterClock clock;
+    private final NodeTime time;
+
+    /** The last time that a majority agreed on, less the monotonic clock. */
+    private OptionalLong offsetMs = OptionalLong.empty();
+
+    /** When the wall clock was last seen not to be ahead, by the monotonic clock. */
+    private long notAheadMs;
+
+    /** Uses the statuses that a monitor of the metadata group receives. */
+    public MemberClocks(RaftReplica group, MemberMonitor monitor, ClusterClock clock, NodeTime time) {
+        this.group = group;
+        this.monitor = monitor;
+        this.clock = clock;
+        this.time = time;
+        this.notAheadMs = monotonicMs() - AHEAD_FOR_MS;
+    }
+
+    /** Follows the clocks of a majority if they agree, and otherwise the last ones that did. */
+    public void update() {
+        boolean alone = group.voters().stream().allMatch(voter -> voter.id() == group.nodeId());
+        var clocksMs = sortedClocksMs();
+        int quorum = quorum();
+        follow(
+                alone,
+                Arrays.stream(clocksMs)
+                        .filter(oneMs -> clocksMs.length
+                                        - skewsMs(oneMs, Arrays.stream(clocksMs))
+                                                .count()
+                                >= quorum)
+                        .max());
+    }
+
+    private synchronized void follow(boolean alone, OptionalLong majorityMs) {
+        if (alone) {
+            offsetMs = OptionalLong.empty();
+            clock.follow(null);
+            return;
+        }
+        long nowMs = monotonicMs();
+        majorityMs.ifPresent(timeMs -> offsetMs = OptionalLong.of(timeMs - nowMs));
+        offsetMs.ifPresent(offset -> {
+            if (clock.local().millis() - (nowMs + offset) <= SKEW_MS_MAX) {
+                notAheadMs = nowMs;
+            }
+            clock.follow(new ClusterClock.Majority(() -> monotonicMs() + offset, nowMs - notAheadMs >= AHEAD_FOR_MS));
+        });
+    }
 
     /**
      * The latest time that both this node and a majority of the voters have reached, in ms since the epoch. It is 0
@@ -24,34 +81,50 @@ public record MemberClocks(RaftReplica group, MemberMonitor monitor, Clock clock
      */
     public long agreedMs() {
         var clocksMs = sortedClocksMs();
-        int index = clocksMs.length - (group.voters().size() / 2 + 1);
+        int index = clocksMs.length - quorum();
         return index < 0 ? 0 : Math.min(clock.millis(), clocksMs[index]);
     }
 
-    /** A problem if this node's clock differs from those of at least half of the voters that answer. */
+    /** A problem if this node's clock differs from that of the majority, or from any other if none has agreed yet. */
     public List<Health.Reason> problems() {
-        var clocksMs = sortedClocksMs();
-        long ownMs = clock.millis();
-        var offsetsMs = Arrays.stream(clocksMs)
-                .map(otherMs -> ownMs - otherMs)
-                .filter(offsetMs -> Math.abs(offsetMs) > SKEW_MS_MAX)
-                .toArray();
-        if (offsetsMs.length == 0 || 2 * offsetsMs.length < clocksMs.length) {
-            return List.of();
-        }
-        long offsetMs = offsetsMs[offsetsMs.length / 2];
-        return List.of(Problem.CLOCK_SKEW.reason(
-                "its clock is about " + Math.round(Math.abs(offsetMs) / 60_000.0) + " min "
-                        + (offsetMs > 0 ? "ahead of" : "behind") + " that of other nodes",
-                List.of()));
+        var majorityMs = majorityMs();
+        var others = majorityMs.isPresent() ? majorityMs.stream() : Arrays.stream(sortedClocksMs());
+        return skewsMs(clock.local().millis(), others)
+                .limit(1)
+                .mapToObj(skewMs -> Problem.CLOCK_SKEW.reason(
+                        "its clock is about %d min %s that of %s"
+                                .formatted(
+                                        Math.round(Math.abs(skewMs) / 60_000.0),
+                                        skewMs > 0 ? "ahead of" : "behind",
+                                        majorityMs.isPresent() ? "the majority" : "another node"),
+                        List.of()))
+                .toList();
+    }
+
+    private synchronized OptionalLong majorityMs() {
+        return offsetMs.stream().map(offset -> monotonicMs() + offset).findAny();
+    }
+
+    /** How far a clock is ahead of each of the others that it does not agree with. */
+    private static LongStream skewsMs(long oneMs, LongStream othersMs) {
+        return othersMs.map(otherMs -> oneMs - otherMs).filter(skewMs -> Math.abs(skewMs) > SKEW_MS_MAX);
     }
 
     private long[] sortedClocksMs() {
         return group.voters().stream()
-                .map(voter ->
-                        voter.id() == group.nodeId() ? OptionalLong.of(clock.millis()) : monitor.clockMs(voter.id()))
+                .map(voter -> voter.id() == group.nodeId()
+                        ? OptionalLong.of(clock.local().millis())
+                        : monitor.clockMs(voter.id()))
                 .flatMapToLong(OptionalLong::stream)
                 .sorted()
                 .toArray();
+    }
+
+    private int quorum() {
+        return group.voters().size() / 2 + 1;
+    }
+
+    private long monotonicMs() {
+        return time.nanoTime() / 1_000_000;
     }
 }

@@ -2,9 +2,9 @@ package io.takhin.daemon.kafka.coordinator;
 
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.RecordBatches;
+import io.takhin.daemon.protocol.KafkaTime;
 import java.util.concurrent.Executors;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
@@ -25,7 +25,7 @@ public final class CoordinatorRuntimes {
                     PartitionLoads loads,
                     CoordinatorRecordSerde serde) {
         return new CoordinatorRuntime.Builder<S, CoordinatorRecord>()
-                .withTime(Time.SYSTEM)
+                .withTime(KafkaTime.CLUSTER)
                 .withPartitionWriter(logs)
                 .withLoader(new StateLoader<>(backend, records, logs, loads, serde, threads + "load-", 2))
                 .withSerializer(serde)

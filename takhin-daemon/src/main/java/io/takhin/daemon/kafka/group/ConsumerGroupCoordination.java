@@ -15,6 +15,7 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.port.security.AccessControl;
+import io.takhin.daemon.protocol.KafkaTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,7 +23,6 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetricsImpl;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
@@ -146,7 +146,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         return new GroupCoordinatorService.Builder(backend.cluster().nodeId(), settings.coordinator())
                 .withWriter(logs)
                 .withLoader(loader)
-                .withTime(Time.SYSTEM)
+                .withTime(KafkaTime.CLUSTER)
                 .withTimer(new CoordinatorTimer("takhin-group-"))
                 .withCoordinatorRuntimeMetrics(
                         new CoordinatorRuntimeMetricsImpl(new Metrics(), "group-coordinator-metrics", true))

@@ -22,6 +22,7 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.HeapMetadataStore;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.IdSource;
@@ -72,6 +73,8 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     private boolean gone;
 
     private boolean wasMember;
+    private Duration skew = Duration.ZERO;
+    private @Nullable ClusterClock clock;
 
     /** The epoch in the ids of its Raft logs. */
     private RecoveryEpoch epoch = RecoveryEpoch.FIRST;
@@ -225,13 +228,24 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
         wasMember = true;
     }
 
+    /** Sets how far its wall clock is ahead. */
+    void skew(Duration newSkew) {
+        skew = newSkew;
+    }
+
+    /** The clock of its last process. */
+    ClusterClock clock() {
+        return clock;
+    }
+
     private RaftPorts ports() {
+        clock = new ClusterClock(() -> cluster.clock().instant().plus(skew));
         return new RaftPorts(
                 new HeapMetadataStore(),
                 new SimulatedLogs(mount),
                 RULES,
                 this,
-                cluster.clock(),
+                clock,
                 this::self,
                 () -> new NodeCondition(serving, faults().stream().toList()),
                 new FreeSpaceGuard(() -> 1L << 50, 0),

@@ -1,0 +1,76 @@
+package io.takhin.daemon.port;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time that a node writes into records and expires state by: its own wall clock, or the time of a majority of its
+ * cluster if that differs by more than {@link #SKEW_MS_MAX}. Thread-safe; does not block.
+ */
+public final class ClusterClock extends Clock {
+
+    /** Far more than synchronized clocks differ by, or than a message between nodes is delayed. */
+    public static final long SKEW_MS_MAX = Duration.ofMinutes(1).toMillis();
+
+    /** That of the node in this process. */
+    public static final ClusterClock SYSTEM = new ClusterClock(InstantSource.system());
+
+    private final InstantSource local;
+    private volatile @Nullable Majority majority;
+
+    /**
+     * The time of a majority.
+     *
+     * @param timeMs in ms since the epoch; it advances with this node's monotonic clock
+     * @param mayBeEarlier whether it also replaces a later local time
+     */
+    public record Majority(LongSupplier timeMs, boolean mayBeEarlier) {}
+
+    /** A clock that follows no majority yet. */
+    public ClusterClock(InstantSource local) {
+        this.local = local;
+    }
+
+    /** This node's own wall clock. */
+    public InstantSource local() {
+        return local;
+    }
+
+    /** Sets the time of the majority; null if there are no other voters. */
+    public void follow(@Nullable Majority newMajority) {
+        majority = newMajority;
+    }
+
+    @Override
+    public long millis() {
+        long ownMs = local.millis();
+        var known = majority;
+        if (known == null) {
+            return ownMs;
+        }
+        long aheadMs = ownMs - known.timeMs.getAsLong();
+        return aheadMs < -SKEW_MS_MAX || (aheadMs > SKEW_MS_MAX && known.mayBeEarlier) ? ownMs - aheadMs : ownMs;
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.ofEpochMilli(millis());
+    }
+
+    @Override
+    public ZoneId getZone() {
+        return ZoneOffset.UTC;
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+        InstantSource source = () -> Instant.ofEpochMilli(millis());
+        return source.withZone(zone);
+    }
+}

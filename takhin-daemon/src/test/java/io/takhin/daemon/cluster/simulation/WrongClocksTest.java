@@ -1,0 +1,83 @@
+package io.takhin.daemon.cluster.simulation;
+
+import io.takhin.common.admin.cluster.Problem;
+import io.takhin.testing.Seeds;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The clocks of a minority jump by weeks, and nodes are restarted. A node that serves clients must never use a time
+ * that is too early, and one that is too late only for seconds. The health of every node must name the wrong clocks,
+ * and no others.
+ */
+@Tag("long")
+class WrongClocksTest {
+
+    private static final int ROUNDS = 8;
+
+    private SimulatedCluster cluster;
+    private EventLoop loop;
+    private long jumpedMs;
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void nodesUseTheTimeOfTheMajority(@TempDir Path directory) {
+        Seeds.byDefault(1, 3).forEach(seed -> {
+            loop = new EventLoop(seed, false);
+            cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
+            cluster.run(this::live);
+        });
+    }
+
+    private void live() {
+        // Given
+        int nodes = loop.any(List.of(3, 5));
+        cluster.form(Collections.nCopies(nodes, ""));
+        cluster.outside().pass(Duration.ofSeconds(8));
+        cluster.outside()
+                .every(
+                        Duration.ofMillis(20),
+                        () -> cluster.machines(SimulatedMachine::isServing).forEach(this::checkTime));
+
+        for (int round = 0; round < ROUNDS; round++) {
+            // When
+            int days = loop.any(List.of(-30, 0, 30));
+            var minority = cluster.machines(machine -> machine.id() <= nodes / 2);
+            minority.forEach(machine -> machine.skew(Duration.ofDays(days)));
+            jumpedMs = loop.nowMs();
+            var restarted = loop.any(cluster.members());
+            restarted.kill();
+            cluster.outside().pass(loop.between(0, 8_000));
+            restarted.start();
+            cluster.outside().pass(Duration.ofSeconds(10));
+
+            // Then
+            cluster.members().forEach(machine -> checkHealth(machine, days == 0 ? List.of() : minority));
+        }
+    }
+
+    private void checkTime(SimulatedMachine machine) {
+        long aheadMs = machine.clock().millis() - cluster.clock().millis();
+        loop.check(
+                aheadMs > -1_000 && (aheadMs < 1_000 || loop.nowMs() - jumpedMs < 5_000),
+                () -> "node " + machine.id() + " is ahead by " + aheadMs + " ms");
+    }
+
+    private void checkHealth(SimulatedMachine machine, List<SimulatedMachine> wrong) {
+        var named = cluster.call(machine, Duration.ofSeconds(10), _ -> machine.health()).problems().stream()
+                .filter(reason -> reason.is(Problem.CLOCK_SKEW))
+                .map(reason -> reason.message().replaceFirst(":.*", ""))
+                .sorted()
+                .toList();
+        loop.check(
+                named.equals(wrong.stream().map(each -> "node " + each.id()).toList()),
+                () -> "node " + machine.id() + " names the clocks of " + named);
+    }
+}
