@@ -31,9 +31,15 @@ class RaftBackendIT extends BackendContractTest {
 
     private final RecordedFaults faults = new RecordedFaults();
 
+    /** Kept over restarts, because a move changes the metadata. */
+    private String address;
+
     @Override
     protected Backend start(Path data) throws Exception {
-        var backend = RaftFixture.open(RaftFixture.options(1, data, 2, Map.of(1, RaftFixture.freeAddress())), faults);
+        if (address == null) {
+            address = RaftFixture.freeAddress();
+        }
+        var backend = RaftFixture.open(RaftFixture.options(1, data, 2, Map.of(1, address)), faults);
         RaftFixture.await(
                 "ready", Duration.ofSeconds(20), () -> backend.cluster().ready());
         return backend;
