@@ -1,40 +1,40 @@
 package io.takhin.daemon.metrics;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.HotSpotDiagnosticMXBean.ThreadDumpFormat;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
+import java.lang.management.ThreadInfo;
 import java.util.Arrays;
+import java.util.stream.Collectors;
 
-/** Creates dumps of all threads, including virtual ones. */
+/**
+ * Creates dumps of the platform threads. Virtual ones are omitted: in JDK 25.0.3,
+ * {@code HotSpotDiagnosticMXBean.dumpThreads} can crash the JVM while it reads their stacks.
+ */
 public final class ThreadDump {
 
     private static final int CHARS_MAX = 4 << 20;
 
     private ThreadDump() {}
 
-    /**
-     * Creates a dump. Uses a temporary file, because the JVM writes virtual threads only to files.
-     *
-     * @return at most 4 Mi characters; if the dump fails, the reason
-     */
+    /** Creates a dump of about 4 Mi characters at most. */
     public static String take() {
-        try {
-            var directory = Files.createTempDirectory("takhin-threads-");
-            var file = directory.resolve("threads.txt");
-            try {
-                ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                        .dumpThreads(file.toString(), ThreadDumpFormat.TEXT_PLAIN);
-                var text = deadlocks() + Files.readString(file);
-                return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "\n(truncated)\n";
-            } finally {
-                Files.deleteIfExists(file);
-                Files.deleteIfExists(directory);
+        var text = new StringBuilder(deadlocks());
+        for (var thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
+            if (text.length() > CHARS_MAX) {
+                return text + "(truncated)\n";
             }
-        } catch (IOException e) {
-            return "no thread dump: " + e.getMessage() + "\n";
+            text.append(describe(thread)).append("\n\n");
         }
+        return text.toString();
+    }
+
+    /** {@link ThreadInfo#toString} has only eight frames. */
+    private static String describe(ThreadInfo thread) {
+        return "#" + thread.getThreadId() + " \"" + thread.getThreadName() + "\" " + thread.getThreadState()
+                + (thread.getLockName() == null ? "" : " on " + thread.getLockName())
+                + (thread.getLockOwnerName() == null ? "" : " of " + thread.getLockOwnerName())
+                + Arrays.stream(thread.getStackTrace())
+                        .map(frame -> "\n    at " + frame)
+                        .collect(Collectors.joining());
     }
 
     private static String deadlocks() {

@@ -33,7 +33,6 @@ import io.takhin.daemon.SilentProduce;
 import io.takhin.daemon.admin.SampleRequests;
 import io.takhin.daemon.kafka.EveryVersionIT;
 import io.takhin.daemon.kafka.net.RawClient;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -191,7 +190,7 @@ class PermissionsIT {
                 }
                 assertEquals(Files.exists(PAGE) ? Files.readString(PAGE) : "", text, REGENERATE);
                 showsNothingOfHiddenTopics(operator, methods);
-            } catch (EOFException e) {
+            } catch (IOException e) {
                 var lines = daemon.log()
                         .lines()
                         .filter(line -> !line.contains("audit"))
