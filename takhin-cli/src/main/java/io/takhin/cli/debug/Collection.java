@@ -134,7 +134,7 @@ final class Collection {
             node-N/config.yaml           its configuration
             node-N/process.txt           its version, JVM and options
             node-N/raft.txt              its Raft groups
-            node-N/threads.txt           the stack traces of its threads
+            node-N/threads.txt           the stack traces of its platform threads
             node-N/log.txt               the end of its log
             node-N/UNREACHABLE.txt       only if the node did not answer: the reason
 

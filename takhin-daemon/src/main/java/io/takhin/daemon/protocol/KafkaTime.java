@@ -28,7 +28,7 @@ public record KafkaTime(InstantSource clock) implements Time {
 
     @Override
     public void sleep(long ms) {
-        throw new UnsupportedOperationException("a wait has a condition");
+        throw new UnsupportedOperationException("logs, coordinators and logins do not sleep");
     }
 
     @Override

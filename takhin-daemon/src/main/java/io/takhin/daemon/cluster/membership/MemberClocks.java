@@ -48,15 +48,10 @@ public final class MemberClocks {
     public void update() {
         boolean alone = group.voters().stream().allMatch(voter -> voter.id() == group.nodeId());
         var clocksMs = sortedClocksMs();
-        int quorum = quorum();
-        follow(
-                alone,
-                Arrays.stream(clocksMs)
-                        .filter(oneMs -> clocksMs.length
-                                        - skewsMs(oneMs, Arrays.stream(clocksMs))
-                                                .count()
-                                >= quorum)
-                        .max());
+        long timeMs = reachedByMajorityMs(clocksMs);
+        long agreeing =
+                clocksMs.length - skewsMs(timeMs, Arrays.stream(clocksMs)).count();
+        follow(alone, agreeing >= quorum() ? OptionalLong.of(timeMs) : OptionalLong.empty());
     }
 
     private synchronized void follow(boolean alone, OptionalLong majorityMs) {
@@ -80,9 +75,12 @@ public final class MemberClocks {
      * while no majority answers, so that nothing expires.
      */
     public long agreedMs() {
-        var clocksMs = sortedClocksMs();
-        int index = clocksMs.length - quorum();
-        return index < 0 ? 0 : Math.min(clock.millis(), clocksMs[index]);
+        return Math.min(clock.millis(), reachedByMajorityMs(sortedClocksMs()));
+    }
+
+    private long reachedByMajorityMs(long[] sortedMs) {
+        int index = sortedMs.length - quorum();
+        return index < 0 ? 0 : sortedMs[index];
     }
 
     /** A problem if this node's clock differs from that of the majority, or from any other if none has agreed yet. */
