@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Validates appends, and proposes them if this node leads; otherwise it forwards them to the leader. Thread-safe. */
+/** Validates and proposes appends if this node leads; otherwise it forwards them to the leader. Thread-safe. */
 public final class PartitionAppends {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -77,6 +77,11 @@ public final class PartitionAppends {
                     "this node does not lead partition "
                             + partitions.groups().image().nameOf(id)));
         }
+        if (!request.leaderOnly() && !group.leads()) {
+            // Only the leader validates: that stamps the append time, and a stamped batch is invalid.
+            return inOrder(
+                    group, forward(new AppendEntry.Item(id, request.origin(), request.batches()), group.client()));
+        }
         var full = space.refusal(request.origin());
         if (full.isPresent() && group.leads()) {
             return refused(full.get());
@@ -90,24 +95,18 @@ public final class PartitionAppends {
         }
     }
 
-    /**
-     * Uses the local proposer on the leader; other nodes forward to the leader. Forwarded appends are sent again during
-     * an election, so that later ones can overtake them.
-     */
+    /** The proposer refuses requests if this node's leadership has just ended. */
     private CompletableFuture<Outcome<Appended>> propose(
             PartitionId id, DataGroupMember group, Validated batches, boolean leaderOnly) {
         if (leaderOnly) {
             return group.appendInOrder(id, batches);
         }
-        boolean leads = group.leads();
-        if (leads && forwarding.get() == 0) {
-            // The proposer refuses requests if this node's leadership has just ended.
-            return group.append(id, batches);
-        }
-        var answer = leads
-                ? group.appendInOrder(id, batches)
-                : forward(new AppendEntry.Item(id, batches.origin(), batches.batches()), group.client());
+        return forwarding.get() == 0 ? group.append(id, batches) : inOrder(group, group.appendInOrder(id, batches));
+    }
 
+    /** Forwarded appends are sent again during an election, so that later ones can overtake them. */
+    private static CompletableFuture<Outcome<Appended>> inOrder(
+            DataGroupMember group, CompletableFuture<Outcome<Appended>> answer) {
         return answer.thenApply(outcome -> group.hasNewLeader(TIMEOUT) ? refusedForNow(outcome) : outcome);
     }
 
