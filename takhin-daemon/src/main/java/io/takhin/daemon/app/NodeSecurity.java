@@ -119,7 +119,7 @@ final class NodeSecurity implements AutoCloseable {
                 data,
                 KafkaServer.hosts(configuration.kafka()),
                 configuration.security().certificateValidity(),
-                InstantSource.system());
+                ClusterClock.SYSTEM);
         return new NodeSecurity(configuration, certificates, data);
     }
 

@@ -23,6 +23,7 @@ public final class ClusterClock extends Clock {
 
     private final InstantSource local;
     private volatile @Nullable Majority majority;
+    private volatile boolean disputed;
 
     /**
      * The time of a majority.
@@ -45,6 +46,17 @@ public final class ClusterClock extends Clock {
     /** Sets the time of the majority; null if there are no other voters. */
     public void follow(@Nullable Majority newMajority) {
         majority = newMajority;
+        disputed = false;
+    }
+
+    /** Notes that another voter's clock differs while no majority has agreed, until {@link #follow} is called. */
+    public void dispute() {
+        disputed = true;
+    }
+
+    /** Whether this node can't tell the time, see {@link #dispute}. */
+    public boolean isDisputed() {
+        return disputed;
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.takhin.daemon.cluster;
 import static io.takhin.daemon.cluster.RaftFixture.await;
 import static io.takhin.daemon.port.Records.done;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.takhin.common.Pause;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +70,41 @@ class WrongClockIT {
                     "no warning",
                     RaftCluster.AWAIT_TIMEOUT,
                     () -> warning(cluster).isEmpty());
+        }
+    }
+
+    @Test
+    void anyNodeAcceptsRecordsWithAnAppendTimeButOnlyOnceAMajorityOfClocksAgrees(@TempDir Path directory)
+            throws Exception {
+        try (var cluster = RaftCluster.start(directory, 3, 1)) {
+            // Given
+            var topic = new NewTopic("orders", 1, 3, Map.of("message.timestamp.type", "LogAppendTime"));
+            var partition = done(cluster.node(1).createTopic(topic, ChangeOptions.DEFAULT))
+                    .partition(0);
+            IntPredicate accepts = id -> cluster.node(id)
+                            .append(partition, new AppendRequest(Records.batch("a"), AppendOrigin.CLIENT, true, false))
+                            .join()
+                    instanceof Outcome.Done<?>;
+
+            // When
+            List.of(1, 2, 3).forEach(cluster::stop);
+            cluster.skew(1, MONTH.negated());
+            List.of(1, 2).forEach(cluster::startNode);
+            cluster.awaitReady();
+            await("both warn", RaftCluster.AWAIT_TIMEOUT, () -> warning(cluster).size() == 2);
+
+            // Then
+            assertFalse(accepts.test(cluster.leader(partition)));
+
+            // When
+            cluster.startNode(3);
+            cluster.awaitReady();
+
+            // Then
+            await(
+                    "all accept a record",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> IntStream.of(1, 2, 3).allMatch(accepts));
         }
     }
 

@@ -19,12 +19,12 @@ import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.memory.ProducerMemory;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +34,7 @@ import java.util.function.IntPredicate;
 public final class DataGroupMember extends RaftGroupMember<DataGroup> {
 
     private final Proposer proposer;
+    private final ClusterClock clock;
     private final LeaderWait leaderWait;
     private final Signals signals;
     private final Replicas replicas;
@@ -49,7 +50,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             RaftNode node,
             Peers peers,
             NodeThreads threads,
-            Clock clock,
+            ClusterClock clock,
             Signals signals,
             Replicas replicas,
             ProducerMemory producers,
@@ -61,6 +62,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         this.producers = producers;
         this.replaced = replaced;
         this.lease = lease;
+        this.clock = clock;
         this.proposer = new Proposer(
                 name(),
                 this::submit,
@@ -110,9 +112,14 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     /**
-     * Proposes validated batches, see {@link Proposer#append}. Refuses those of new producers if there are too many.
+     * Proposes validated batches, see {@link Proposer#append}. Refuses those of new producers if there are too many,
+     * and those whose append time may be wrong, which retention could delete at once.
      */
     public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
+        if (batches.appendTimeMs() >= 0 && clock.isDisputed()) {
+            return refused(new Rejection(
+                    Reason.NOT_READY, "the append time is unknown, because no majority of the nodes' clocks agrees"));
+        }
         var refusal = batches.origin() == AppendOrigin.CLIENT
                 ? producers.refusal(machine().image(), partition, batches.batches())
                 : Optional.<Rejection>empty();

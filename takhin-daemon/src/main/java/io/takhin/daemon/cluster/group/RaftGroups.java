@@ -12,13 +12,13 @@ import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.memory.StateLimit;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.loss.LogIntegrity;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ public final class RaftGroups {
             RaftNode node,
             Peers peers,
             NodeThreads threads,
-            Clock clock,
+            ClusterClock clock,
             StateLimit producerState,
             Duration silenceMax) {
         this.node = node;

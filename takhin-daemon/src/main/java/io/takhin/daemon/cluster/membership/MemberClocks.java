@@ -51,10 +51,13 @@ public final class MemberClocks {
         long timeMs = reachedByMajorityMs(clocksMs);
         long agreeing =
                 clocksMs.length - skewsMs(timeMs, Arrays.stream(clocksMs)).count();
-        follow(alone, agreeing >= quorum() ? OptionalLong.of(timeMs) : OptionalLong.empty());
+        boolean differs = skewsMs(clock.local().millis(), Arrays.stream(clocksMs))
+                .findAny()
+                .isPresent();
+        follow(alone, differs, agreeing >= quorum() ? OptionalLong.of(timeMs) : OptionalLong.empty());
     }
 
-    private synchronized void follow(boolean alone, OptionalLong majorityMs) {
+    private synchronized void follow(boolean alone, boolean differs, OptionalLong majorityMs) {
         if (alone) {
             offsetMs = OptionalLong.empty();
             clock.follow(null);
@@ -62,6 +65,9 @@ public final class MemberClocks {
         }
         long nowMs = monotonicMs();
         majorityMs.ifPresent(timeMs -> offsetMs = OptionalLong.of(timeMs - nowMs));
+        if (offsetMs.isEmpty() && differs) {
+            clock.dispute();
+        }
         offsetMs.ifPresent(offset -> {
             if (clock.local().millis() - (nowMs + offset) <= SKEW_MS_MAX) {
                 notAheadMs = nowMs;

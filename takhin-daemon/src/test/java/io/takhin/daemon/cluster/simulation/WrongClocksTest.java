@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The clocks of a minority jump by weeks, and nodes are restarted. A node that serves clients must never use a time
+ * The clocks of a minority jump by weeks, and nodes are restarted. A node that stamps records must never use a time
  * that is too early, and one that is too late only for seconds. The health of every node must name the wrong clocks,
  * and no others.
  */
@@ -44,7 +44,9 @@ class WrongClocksTest {
         cluster.outside()
                 .every(
                         Duration.ofMillis(20),
-                        () -> cluster.machines(SimulatedMachine::isServing).forEach(this::checkTime));
+                        () -> cluster.machines(machine ->
+                                        machine.isServing() && !machine.clock().isDisputed())
+                                .forEach(this::checkTime));
 
         for (int round = 0; round < ROUNDS; round++) {
             // When
@@ -53,12 +55,19 @@ class WrongClocksTest {
             minority.forEach(machine -> machine.skew(Duration.ofDays(days)));
             jumpedMs = loop.nowMs();
             var restarted = loop.any(cluster.members());
+            var second = loop.any(cluster.members());
             restarted.kill();
+            second.kill();
             cluster.outside().pass(loop.between(0, 8_000));
             restarted.start();
+            cluster.outside().pass(loop.between(0, 15_000));
+            second.start();
             cluster.outside().pass(Duration.ofSeconds(10));
 
             // Then
+            loop.check(
+                    cluster.machines(machine -> machine.clock().isDisputed()).isEmpty(),
+                    () -> "a node refuses to stamp records");
             cluster.members().forEach(machine -> checkHealth(machine, days == 0 ? List.of() : minority));
         }
     }
