@@ -13,6 +13,7 @@ import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -102,7 +103,8 @@ class DamagedFilesIT {
         snapshot();
         for (int node = 1; node <= 3; node++) {
             for (var log : directories(node).values()) {
-                FileFault.copy(log, older(node, log));
+                var older = older(node, log);
+                besideTheNode(log, () -> FileFault.copy(log, older));
             }
         }
         lead(3);
@@ -152,7 +154,7 @@ class DamagedFilesIT {
 
     private static List<Path> list(Path parent) throws IOException {
         try (var entries = Files.list(parent)) {
-            return entries.filter(path -> !path.getFileName().toString().startsWith("."))
+            return entries.filter(path -> !path.getFileName().toString().matches("\\..*|.*\\.tmp"))
                     .sorted()
                     .toList();
         }
@@ -215,11 +217,28 @@ class DamagedFilesIT {
                             .resolve(donor.relativize(kind))
                             .normalize();
                     faults.put(id, fault + " " + path);
-                    fault.apply(path, kind, older(node, path), random);
+                    besideTheNode(path, () -> fault.apply(path, kind, older(node, path), random));
                 }
             }
         }
         assertTrue(unused.isEmpty(), "a kind of file is missing in " + list(donor));
+    }
+
+    private interface FileOperation {
+        void run() throws IOException;
+    }
+
+    /** A running node creates and renames temporary files, which makes an operation on their directory start over. */
+    private void besideTheNode(Path path, FileOperation operation) {
+        cluster.await("an undisturbed operation on " + path, () -> {
+            try {
+                operation.run();
+                return true;
+            } catch (IOException | UncheckedIOException e) {
+                System.out.println("starting over after " + e);
+                return false;
+            }
+        });
     }
 
     private void restart(int node) throws IOException {
