@@ -8,6 +8,11 @@
 {{- if gt $count $installed }}
 {{- fail (printf "the new pods could form a second cluster: keep initialVoters=%d" $installed) }}
 {{- end }}
+{{- range (.Values.apply.state).users }}
+{{- if and .passwordFile (not $.Values.apply.passwordsSecret) }}
+{{- fail (printf "the passwordFile of user %s needs apply.passwordsSecret" .name) }}
+{{- end }}
+{{- end }}
 {{- $voters := list }}
 {{- range until $count }}
 {{- $voters = append $voters (printf "%d@%s-%d.%s.%s.svc:7000" . $name . $nodes $.Release.Namespace) }}

@@ -167,7 +167,8 @@ class DeploymentIT {
         var manifests = Files.writeString(
                 directory.resolve("manifests.yaml"),
                 Deployment.render("replicas=1,initialVoters=1,apply.state.topics[0].name=orders,"
-                                + "apply.state.users[0].name=shop,apply.state.users[0].passwordFile=shop")
+                                + "apply.state.users[0].name=shop,apply.state.users[0].passwordFile=shop,"
+                                + "apply.passwordsSecret=passwords")
                         .out());
         var kinds = Deployment.documents(manifests).stream().collect(Collectors.groupingBy(each -> each.get("kind")));
         var sidecar = Deployment.mapping(Deployment.at(kinds, "StatefulSet/0/spec/template/spec/containers/1"));
