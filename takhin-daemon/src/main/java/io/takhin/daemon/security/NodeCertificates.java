@@ -219,6 +219,16 @@ public final class NodeCertificates implements NodeTls {
         }
     }
 
+    /** The period of validity of the certificate, if it does not include a time. */
+    public Optional<String> validityExcluding(Instant time) {
+        return Optional.ofNullable(current).flatMap(known -> {
+            var certificate = known.identity.chain().getFirst();
+            var from = certificate.getNotBefore().toInstant();
+            var to = certificate.getNotAfter().toInstant();
+            return Optional.of(from + " to " + to).filter(_ -> time.isBefore(from) || time.isAfter(to));
+        });
+    }
+
     /** Expiry time of the certificate; empty without one. */
     public Optional<Instant> expiresAt() {
         return Optional.ofNullable(current)

@@ -10,6 +10,7 @@ import io.takhin.daemon.port.Metadata;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ public final class CertificateRenewal implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("takhin-certificates").factory());
     private volatile @Nullable Metadata backend;
+    private boolean invalid;
 
     /** {@code key} is the key of a new cluster, null for others. */
     public CertificateRenewal(NodeCertificates certificates, int nodeId, @Nullable ClusterKey key) {
@@ -74,7 +76,19 @@ public final class CertificateRenewal implements AutoCloseable {
         }
     }
 
-    private void run() {
+    void run() {
+        renew();
+        // TLS uses the machine's clock, and the node would otherwise only report that it has no leader.
+        var validity = certificates.validityExcluding(Instant.now());
+        if (validity.isPresent() && !invalid) {
+            LOG.atWarn()
+                    .addKeyValue("validity", validity.get())
+                    .log("the node's certificate is not valid now, so connections with TLS fail; check the clock");
+        }
+        invalid = validity.isPresent();
+    }
+
+    private void renew() {
         try {
             certificates.reload();
             var opened = backend;

@@ -1,7 +1,9 @@
 package io.takhin.daemon.app.certificate;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.CapturedLog;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.tls.NodeName;
 import java.io.IOException;
@@ -13,7 +15,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateRenewalTest {
 
@@ -21,6 +26,9 @@ class CertificateRenewalTest {
 
     @TempDir
     private Path data;
+
+    @RegisterExtension
+    private final CapturedLog log = new CapturedLog(CertificateRenewal.class.getName());
 
     @Test
     @Timeout(60)
@@ -42,5 +50,24 @@ class CertificateRenewalTest {
             }
             assertTrue(certificates.expiresAt().orElseThrow().isAfter(now.get()));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-3, 1", "0, 0", "3, 1"})
+    void warnsOnceOfACertificateThatIsNotValid(int issuedInDays, int warnings) throws IOException {
+        // Given
+        var key = ClusterKey.create();
+        now.updateAndGet(time -> time.plus(Duration.ofDays(issuedInDays)));
+        var certificates = NodeCertificates.open(data, Set.of(), Duration.ofDays(1), now::get);
+        certificates.renew(key.ca(), new NodeName(key.clusterId(), 1));
+
+        // When
+        try (var renewal = new CertificateRenewal(certificates, 1, null)) {
+            renewal.run();
+            renewal.run();
+        }
+
+        // Then
+        assertEquals(warnings, log.events().size());
     }
 }
