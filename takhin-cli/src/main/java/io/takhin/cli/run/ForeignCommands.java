@@ -34,6 +34,7 @@ final class ForeignCommands {
             Map.entry("console-consumer|watch", "consume"),
             Map.entry("topic trim-prefix|delete-records", "topic trim"),
             Map.entry("topic alter-config", "topic alter"),
+            Map.entry("(cluster|redpanda) config", "config explain"),
             Map.entry("reassign-partitions", "cluster balance"),
             Map.entry("profile", "context list"),
             Map.entry("agent|(redpanda )?start", "serve"));

@@ -330,6 +330,7 @@ class CommandLineTest {
     @ParameterizedTest
     @CsvSource({
         "members add 4, add-voter",
+        "cluster config set a b, config explain",
         "node add 4, add-voter",
         "member remove 4, remove-server",
         "members, node list",
