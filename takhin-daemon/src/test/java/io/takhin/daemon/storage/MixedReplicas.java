@@ -32,11 +32,16 @@ final class MixedReplicas {
     private final ModelLog model = new ModelLog(0, List.of());
     private final List<Replica> replicas = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
+
+    /** Whether the salvaged replica has an outdated manifest, and lacks many of its segments. */
+    private final boolean isWrecked;
+
     private TopicState topic;
     private LogLoss loss = LogLoss.NONE;
 
     MixedReplicas(long seed) {
         random = new Random(new SplittableRandom(seed).nextLong());
+        isWrecked = seed % 2 == 0;
         int segmentBytes = 300 << random.nextInt(3);
         batches = new RandomBatches(random, true, segmentBytes);
         var configs = new TreeMap<>(Map.of(
@@ -52,6 +57,11 @@ final class MixedReplicas {
         try {
             while (replicas.size() < 3) {
                 replicas.add(new Replica());
+            }
+            if (isWrecked) {
+                append();
+                append();
+                replicas.getFirst().rememberManifest();
             }
             for (int left = random.nextInt(20, 80); left > 0; left--) {
                 step(any(replicas));
@@ -105,12 +115,15 @@ final class MixedReplicas {
 
     /** Salvages one replica, from which the others then recover. */
     private void salvage() throws IOException {
-        var chosen = any(replicas);
-        boolean hasAllSegments = chosen.current && !chosen.copiedSinceOldManifest;
+        var chosen = isWrecked ? replicas.getFirst() : any(replicas);
+        boolean hasAllSegments = !isWrecked && chosen.current && !chosen.copiedSinceOldManifest;
         for (var replica : replicas) {
             for (int left = replica.current ? random.nextInt(1, 3) : 0; left > 0; left--) {
                 hasAllSegments &= replica.damage().endsWith("manifest") || !replica.equals(chosen);
             }
+        }
+        if (isWrecked) {
+            chosen.wreck();
         }
         var peers = replicas.stream()
                 .filter(other -> !other.equals(chosen) && random.nextInt(4) > 0)
@@ -147,9 +160,10 @@ final class MixedReplicas {
         private final PartitionId id = topic.partition(0);
         private final Path directory = node.logs.resolve(topic.id().toString()).resolve("t-0");
         private final Path manifest = directory.resolve("manifest");
-        private final boolean compacts = random.nextInt(4) > 0;
+        private final boolean compacts = isWrecked ? replicas.size() != 1 : random.nextInt(4) > 0;
         private RepairedReplica repairs;
         private byte[] oldManifest = new byte[0];
+        private long oldEnd;
         private long durableEnd;
 
         /** A copy may reuse the names of segments, which that manifest then shows to be of another log. */
@@ -187,7 +201,8 @@ final class MixedReplicas {
         }
 
         void rememberManifest() throws IOException {
-            if (current && Files.exists(manifest)) {
+            if (current && Files.exists(manifest) && (!isWrecked || oldEnd == 0 || random.nextInt(4) == 0)) {
+                oldEnd = durableEnd;
                 trace.add("remember " + this);
                 oldManifest = Files.readAllBytes(manifest);
                 copiedSinceOldManifest = false;
@@ -218,6 +233,23 @@ final class MixedReplicas {
                 start();
             }
             return file;
+        }
+
+        void wreck() throws IOException {
+            if (Files.isDirectory(directory)) {
+                trace.add("outdate the manifest of " + this);
+                try (var files = Files.list(directory)) {
+                    for (var file : files.sorted().toList()) {
+                        boolean isEarly = file.getFileName().toString().compareTo("%020d".formatted(oldEnd)) < 0;
+                        if (random.nextInt(6) < (isEarly ? 5 : 1)) {
+                            trace.add("delete " + file.getFileName());
+                            Files.delete(file);
+                        }
+                    }
+                }
+                Files.write(manifest, oldManifest);
+                start();
+            }
         }
 
         /** Its source may compact or fail between two requests. The Raft log has the last records. */

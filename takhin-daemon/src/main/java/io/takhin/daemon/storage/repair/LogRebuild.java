@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -51,6 +53,9 @@ public final class LogRebuild {
     private final KnownTransactions transactions;
     /** The offsets of copied batches in this segment whose markers the old log may have lost to compaction. */
     private final Set<Long> unconfirmed = new HashSet<>();
+
+    /** For each producer, the first offset of its last transaction that began with a copied batch. */
+    private final Map<Long, Long> copiedBegins = new HashMap<>();
 
     private final long startOffset;
     private int copiedBatches;
@@ -263,6 +268,9 @@ public final class LogRebuild {
             return false;
         }
         if (BatchBytes.leavesGap(out.endOffset(), batch)) {
+            // An outdated manifest can confirm records that these files have since lost to compaction, with their
+            // marker.
+            unconfirmed.addAll(copiedBegins.values());
             giveUpUnconfirmed();
         }
         if (batch.getLong(0) >= endOffset) {
@@ -310,8 +318,12 @@ public final class LogRebuild {
                 ? transactions.isRemoved(
                         batch.getLong(BatchFormat.PRODUCER_ID), Math.max(startOffset, batch.getLong(0)))
                 : Optional.of(false);
-        if (removed.isEmpty() || (batch.getLong(0) >= old.endOffset() && hasTransactionalRecords(batch))) {
+        if (removed.isEmpty()) {
             unconfirmed.add(batch.getLong(0));
+        }
+        long producerId = batch.getLong(BatchFormat.PRODUCER_ID);
+        if (hasTransactionalRecords(batch) && !out.transactions().isOpen(producerId)) {
+            copiedBegins.put(producerId, batch.getLong(0));
         }
         if (removed.orElse(false)) {
             out.skip(batch);
