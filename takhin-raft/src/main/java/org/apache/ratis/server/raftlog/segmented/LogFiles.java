@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache.TruncationSegments;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -32,7 +34,23 @@ final class LogFiles {
     private final LogMarkFile marks;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private @Nullable SegmentedRaftLogOutputStream open;
+    private @Nullable Identity identity;
     private LogPosition last = LogPosition.START;
+
+    /** Distinguishes a file from another one of the same name. */
+    private record Identity(Path path, @Nullable Object key) {
+        static Identity of(Path path) throws IOException {
+            return new Identity(
+                    path, Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+        }
+
+        /** A sync also succeeds in a file that was deleted, whose entries no start would find. */
+        void requireInPlace() throws IOException {
+            if (!equals(of(path))) {
+                throw new IOException(path + " was replaced while the node was writing it");
+            }
+        }
+    }
 
     LogFiles(RaftStorage storage, long segmentBytes, LogMarkFile marks) {
         this.marks = marks;
@@ -61,6 +79,7 @@ final class LogFiles {
 
     private void open(File file, boolean append) throws IOException {
         open = SegmentFile.write(file, ((RaftStorageImpl) storage).meta().logId(), append, segmentBytes, buffer);
+        identity = Identity.of(file.toPath());
     }
 
     void write(LogEntryProto entry) throws IOException {
@@ -74,6 +93,7 @@ final class LogFiles {
     void sync() throws IOException {
         if (open != null) {
             open.flush();
+            Objects.requireNonNull(identity).requireInPlace();
             marks.synced(last);
         }
     }

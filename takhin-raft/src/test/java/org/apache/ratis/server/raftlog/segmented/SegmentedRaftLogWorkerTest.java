@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests Ratis's log with the replaced writer. */
 class SegmentedRaftLogWorkerTest {
@@ -102,6 +105,31 @@ class SegmentedRaftLogWorkerTest {
         // Then
         assertEquals(4_000, await(log.appendEntry(entry(next.get(), 10))));
         assertEquals(0, failures.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void confirmsNoEntryInAFileThatWasDeletedOrReplaced(boolean replaced) throws IOException {
+        // Given
+        append(0, 0);
+        try (var files = Files.walk(directory)) {
+            var file = files.filter(each -> each.endsWith("log_inprogress_0"))
+                    .findAny()
+                    .orElseThrow();
+            var bytes = Files.readAllBytes(file);
+            Files.delete(file);
+            if (replaced) {
+                Files.write(file, bytes);
+            }
+        }
+
+        // When
+        var appended = log.appendEntry(entry(1, 10));
+
+        // Then
+        assertThrows(ExecutionException.class, () -> appended.get(AWAIT_TIMEOUT_S, TimeUnit.SECONDS));
+        assertEquals(0, log.getFlushIndex());
+        assertEquals(1, failures.get());
     }
 
     private void appendNext(AtomicLong next) {
