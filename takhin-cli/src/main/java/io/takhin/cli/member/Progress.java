@@ -24,7 +24,8 @@ final class Progress {
 
     /** The condition of a removal. */
     static final String EMPTIED =
-            ": the node is removed when its replicas have moved to other nodes; see: takhin node list";
+            ": the node is removed when its replicas have moved to other nodes, which needs a majority;"
+                    + " see: takhin node list";
 
     private Progress() {}
 

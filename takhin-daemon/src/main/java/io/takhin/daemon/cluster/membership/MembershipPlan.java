@@ -100,13 +100,11 @@ record MembershipPlan(
         var lines = new ArrayList<String>();
         var joining = new ArrayList<NodeAddress>();
         for (var node : wanted) {
-            if (!now.votes(node.id())) {
-                var part = now.member(node.id()).isPresent() ? promote(now, node.id()) : add(now, node, false, false);
-                steps.addAll(part.steps);
-                lines.addAll(part.lines);
-                joining.addAll(part.joining);
-                now = steps.getLast();
-            }
+            var part = add(now, node, false, false);
+            steps.addAll(part.steps);
+            lines.addAll(part.lines);
+            joining.addAll(part.joining);
+            now = part.after();
         }
         for (var voter : before.voters()) {
             if (wanted.stream().noneMatch(node -> node.id() == voter.id())) {

@@ -120,6 +120,17 @@ class MembershipPlanTest {
     }
 
     @Test
+    void refusesVotersAtOtherAddressesThanTheyHave() {
+        // When
+        var refusal = assertThrows(
+                TakhinException.class,
+                () -> MembershipPlan.setVoters(THREE, List.of(node(1), node(2), new NodeAddress(3, "other:1"))));
+
+        // Then
+        assertEquals(ErrorCode.CONFLICT, refusal.error().code());
+    }
+
+    @Test
     void knowsNobodyItWasNotTold() {
         // When
         var refusal = assertThrows(TakhinException.class, () -> MembershipPlan.remove(THREE, 9, false));
