@@ -5,6 +5,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordShape;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.common.model.TopicNames;
+import io.takhin.common.security.Acl;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -300,5 +301,10 @@ public final class Values {
                 + (max == Integer.MAX_VALUE || max == Long.MAX_VALUE
                         ? "of at least " + min
                         : "from " + min + " to " + max));
+    }
+
+    /** A user's name, which may be written as Kafka's principal, {@code User:NAME}. */
+    public static String user(String word) {
+        return text(word.startsWith(Acl.USER) ? word.substring(Acl.USER.length()) : word);
     }
 }

@@ -42,7 +42,7 @@ public record QuotaSetCommand(Clients clients) implements Command {
                     "connection_creation_rate=")),
             QuotaSetCommand::limit);
     private static final Option<Optional<String>> USER = Option.value(
-                    "--user", "USER", "for this user; * for users without their own quota", Values::text)
+                    "--user", "USER", "for this user; * for users without their own quota", Values::user)
             .completing(Completes.USER);
     private static final Option<Optional<String>> CLIENT =
             Option.value("--client", "ID", "for this client id; * for those without their own quota", Values::text);

@@ -27,7 +27,7 @@ public record AclPutCommand(Clients clients, Acl.Permission permission) implemen
             "USER",
             "the user's name, * for all users, or Group:NAME for a group of the identity provider",
             Completes.USER,
-            Values::text);
+            Values::user);
     private static final Argument<List<Acl.Operation>> OPERATIONS = Argument.one(
             "OPERATIONS",
             "operations, separated by commas: read, write, create, delete, alter, describe, all",
@@ -81,6 +81,10 @@ public record AclPutCommand(Clients clients, Acl.Permission permission) implemen
         var reply = clients.call(invocation, SecurityMethods.ACL_ALTER, request);
         invocation.print(AclViews.ALTERED, reply);
         reply.warnings().forEach(invocation::warn);
+        request.remove().stream()
+                .filter(acl -> !reply.removed().contains(acl))
+                .forEach(acl -> invocation.warn("there is no entry \"" + acl.text()
+                        + "\"; for others that may include it, see: takhin acl list"));
     }
 
     private Acl acl(Invocation invocation, Acl.Operation operation) {

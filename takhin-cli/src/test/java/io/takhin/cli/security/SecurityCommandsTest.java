@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SecurityCommandsTest {
 
@@ -38,7 +40,22 @@ class SecurityCommandsTest {
     private Path directory;
 
     @Test
-    void showsWhichEntryWasAdded() {
+    void warnsIfThereIsNoEntryToRemove() {
+        // Given
+        var cli = new CliRun(new FakeAdminClient()
+                .answering(SecurityMethods.ACL_ALTER, _ -> new AclAlter.Reply(List.of(), List.of(), false, List.of())));
+
+        // When
+        var code = cli.run("acl", "allow", "shop", "read", "orders", "--remove");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+        assertTrue(cli.err().contains("there is no entry \"allow User:shop read on topic orders\""), cli.err());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", "User:shop"})
+    void showsWhichEntryWasAdded(String user) {
         // Given
         var cluster = new FakeAdminClient().answering(SecurityMethods.ACL_ALTER, asked -> {
             var request = (AclAlter.Request) asked;
@@ -47,7 +64,7 @@ class SecurityCommandsTest {
         var cli = new CliRun(cluster);
 
         // When
-        var code = cli.run("acl", "allow", "shop", "write", "orders", "--prefix");
+        var code = cli.run("acl", "allow", user, "write", "orders", "--prefix");
 
         // Then
         assertEquals(ExitCode.OK, code, cli.err());

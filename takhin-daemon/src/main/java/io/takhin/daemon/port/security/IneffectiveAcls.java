@@ -20,6 +20,8 @@ public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> pr
     private static final Pattern HOST =
             Pattern.compile("\\*|\\d+(\\.\\d+){3}|[0-9a-f]+(:[0-9a-f]+){7}(%.+)?|[0-9a-fA-F.:]+/\\d+");
 
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._*-]+");
+
     /** A line for each of these entries that has no effect. */
     public List<String> among(List<Acl> acls) {
         return acls.stream()
@@ -55,6 +57,10 @@ public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> pr
         }
         if (acl.name().contains(Acl.ANY) && !(acl.name().equals(Acl.ANY) && acl.pattern() == Acl.Pattern.LITERAL)) {
             return Optional.of("* is a wildcard only as the whole name; use a prefix without it");
+        }
+        if (acl.resourceType() == Acl.ResourceType.TOPIC
+                && !TOPIC.matcher(acl.name()).matches()) {
+            return Optional.of("no topic can have this name; each topic needs an entry of its own");
         }
         if (!HOST.matcher(acl.host()).matches()) {
             return Optional.of("the host must be an IP address, for IPv6 with all eight groups in lower case");

@@ -20,6 +20,7 @@ class IneffectiveAclsTest {
         User:alice      | LITERAL  | orders* | *               | only as the whole name
         User:alice      | PREFIXED | *       | *               | only as the whole name
         User:alice      | LITERAL  | orders  | localhost       | an IP address
+        User:alice      | LITERAL  | a,b     | *               | no topic can have
         User:alice      | LITERAL  | orders  | ::1             | eight groups
         """)
     void namesDenialsThatNoRequestMatches(
