@@ -336,7 +336,8 @@ class MemberCommandsTest {
         // Then
         assertEquals(ExitCode.OK, code, cli.err());
         assertEquals(
-                "waiting: the node is removed when its replicas have moved to other nodes; see: takhin node list\n",
+                "waiting: the node is removed when its replicas have moved to other nodes, which needs a majority;"
+                        + " see: takhin node list\n",
                 cli.err());
     }
 
