@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -46,9 +47,17 @@ final class LogFiles {
 
         /** A sync also succeeds in a file that was deleted, whose entries no start would find. */
         void requireInPlace() throws IOException {
-            if (!equals(of(path))) {
-                throw new IOException(path + " was replaced while the node was writing it");
+            String change;
+            try {
+                if (equals(of(path))) {
+                    return;
+                }
+                change = "replaced";
+            } catch (NoSuchFileException e) {
+                change = "deleted";
             }
+            throw new IOException(path + " was " + change
+                    + " while the node was writing it; the next start repairs the log from its peers");
         }
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces Ratis's class of this name, which writes the files of a Raft group's log. Tasks run one after another, and
  * entries that were queued meanwhile share one sync. {@link LogQueue} owns the tasks and the writer thread; all fields
- * except the volatile index belong to the writing thread.
+ * except the volatile ones belong to the writing thread.
  *
  * <p>Futures of entries complete once the entries are synced, in the writing thread. Their callbacks must not wait for
  * another append. Appending never blocks; the queue is bounded by the limit of {@code LocalSubmitter}.
@@ -47,6 +47,7 @@ final class SegmentedRaftLogWorker {
     private final Deque<Long> truncations = new ArrayDeque<>();
 
     private volatile long flushIndex;
+    private volatile boolean closed;
 
     SegmentedRaftLogWorker(
             String name,
@@ -147,6 +148,7 @@ final class SegmentedRaftLogWorker {
     /** Executes what is queued and stops, within a timeout. */
     void close() {
         queue.close();
+        closed = true;
     }
 
     private void closeFiles() {
@@ -245,7 +247,10 @@ final class SegmentedRaftLogWorker {
                 step.run();
             } catch (IOException | RuntimeException e) {
                 failure = new IOException("the Raft log can't be written", e);
-                stateMachine.event().notifyLogFailed(e, null);
+                // On a slow disk the writer can outlive the log, whose directory may then be gone.
+                if (!closed) {
+                    stateMachine.event().notifyLogFailed(e, null);
+                }
             }
         }
         return failure == null;

@@ -219,7 +219,7 @@ class SegmentedRaftLogWorkerTest {
 
     @Test
     void rejectsWritesAfterAFailure() throws IOException {
-        // Given: the next file can't be created
+        // Given: the directory is gone
         append(0, 3);
         Files.move(directory.resolve("raft/current"), directory.resolve("raft/gone"));
 
