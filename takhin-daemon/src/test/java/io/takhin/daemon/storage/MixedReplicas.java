@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.cluster.apply.RepairedReplica;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.LostOffsets;
@@ -33,7 +34,7 @@ final class MixedReplicas {
     private final List<Replica> replicas = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
 
-    /** Whether the salvaged replica has an outdated manifest, and lacks many of its segments. */
+    /** Whether the salvaged replica loses its current manifest, and has further faults that only this would show. */
     private final boolean isWrecked;
 
     private TopicState topic;
@@ -118,7 +119,8 @@ final class MixedReplicas {
         var chosen = isWrecked ? replicas.getFirst() : any(replicas);
         boolean hasAllSegments = !isWrecked && chosen.current && !chosen.copiedSinceOldManifest;
         for (var replica : replicas) {
-            for (int left = replica.current ? random.nextInt(1, 3) : 0; left > 0; left--) {
+            boolean suffers = replica.current && !(isWrecked && replica.equals(chosen));
+            for (int left = suffers ? random.nextInt(1, 3) : 0; left > 0; left--) {
                 hasAllSegments &= replica.damage().endsWith("manifest") || !replica.equals(chosen);
             }
         }
@@ -163,6 +165,7 @@ final class MixedReplicas {
         private final boolean compacts = isWrecked ? replicas.size() != 1 : random.nextInt(4) > 0;
         private RepairedReplica repairs;
         private byte[] oldManifest = new byte[0];
+        private final Map<Path, byte[]> oldFiles = new TreeMap<>();
         private long oldEnd;
         private long durableEnd;
 
@@ -205,6 +208,10 @@ final class MixedReplicas {
                 oldEnd = durableEnd;
                 trace.add("remember " + this);
                 oldManifest = Files.readAllBytes(manifest);
+                oldFiles.clear();
+                for (var file : files()) {
+                    oldFiles.put(file, Files.readAllBytes(file));
+                }
                 copiedSinceOldManifest = false;
             }
         }
@@ -235,20 +242,63 @@ final class MixedReplicas {
             return file;
         }
 
+        private List<Path> files() throws IOException {
+            try (var files = Files.list(directory)) {
+                return files.sorted().toList();
+            }
+        }
+
         void wreck() throws IOException {
             if (Files.isDirectory(directory)) {
-                trace.add("outdate the manifest of " + this);
-                try (var files = Files.list(directory)) {
-                    for (var file : files.sorted().toList()) {
-                        boolean isEarly = file.getFileName().toString().compareTo("%020d".formatted(oldEnd)) < 0;
-                        if (random.nextInt(6) < (isEarly ? 5 : 1)) {
-                            trace.add("delete " + file.getFileName());
-                            Files.delete(file);
-                        }
-                    }
+                switch (random.nextInt(3)) {
+                    case 0 -> outdateManifest();
+                    case 1 -> overlayOldFiles();
+                    default -> raiseLastOffset();
                 }
-                Files.write(manifest, oldManifest);
                 start();
+            }
+        }
+
+        private void outdateManifest() throws IOException {
+            trace.add("outdate the manifest of " + this);
+            for (var file : files()) {
+                boolean isEarly = file.getFileName().toString().compareTo("%020d".formatted(oldEnd)) < 0;
+                if (random.nextInt(6) < (isEarly ? 5 : 1)) {
+                    trace.add("delete " + file.getFileName());
+                    Files.delete(file);
+                }
+            }
+            Files.write(manifest, oldManifest);
+        }
+
+        /** Only the newer version of a file shows that the older one is outdated, so no other fault may precede. */
+        private void overlayOldFiles() throws IOException {
+            if (current && !copiedSinceOldManifest) {
+                trace.add("copy old files over " + this);
+                for (var file : oldFiles.entrySet()) {
+                    Files.write(file.getKey(), file.getValue());
+                }
+            }
+        }
+
+        /** No CRC covers the offset of a batch; only the name of the next file limits it. */
+        private void raiseLastOffset() throws IOException {
+            var segments = files().stream()
+                    .filter(file -> file.toString().endsWith(".log"))
+                    .toList();
+            if (current && segments.size() > 2) {
+                var file = any(segments.subList(0, segments.size() - 2));
+                trace.add("raise the last offset in " + file.getFileName() + " of " + this);
+                var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+                int last = 0;
+                for (int at = 0; at < bytes.limit(); at += (int) BatchFormat.sizeAt(bytes, at)) {
+                    last = at;
+                }
+                Files.write(
+                        file,
+                        bytes.putLong(last, bytes.getLong(last) + (1L << random.nextInt(9)))
+                                .array());
+                Files.delete(manifest);
             }
         }
 

@@ -17,13 +17,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +47,7 @@ public final class LogRebuild {
     private final Losses losses = new Losses();
     private final LostOutcomes lostOutcomes;
     private final KnownTransactions transactions;
-    /** The offsets of copied batches in this segment whose markers the old log may have lost to compaction. */
-    private final Set<Long> unconfirmed = new HashSet<>();
-
-    /** For each producer, the first offset of its last transaction that began with a copied batch. */
-    private final Map<Long, Long> copiedBegins = new HashMap<>();
+    private final UnconfirmedTransactions unconfirmed;
 
     private final long startOffset;
     private int copiedBatches;
@@ -91,6 +83,7 @@ public final class LogRebuild {
                 target.offsets().startOffset(),
                 target.offsets().endOffset());
         this.out = new RebuiltLog(files, old, target, startOffset);
+        this.unconfirmed = new UnconfirmedTransactions(out, lostOutcomes);
     }
 
     /**
@@ -177,8 +170,8 @@ public final class LogRebuild {
             if (BatchFormat.endOffsetAt(batch, 0) > endOffset) {
                 return false;
             }
-            if (batch.getLong(0) > previousEnd || batch.getInt(BatchFormat.COUNT) == 0) {
-                giveUpUnconfirmed();
+            if (mayHideMarker(previousEnd, batch)) {
+                unconfirmed.beforeKnownGap();
             }
             follow(old.expirations(), batch);
             append(batch);
@@ -187,7 +180,7 @@ public final class LogRebuild {
         if (complete) {
             fill(endOffset, unverified);
         }
-        giveUpUnconfirmed();
+        unconfirmed.beforeKnownGap();
         out.endSegment(endOffset);
     }
 
@@ -267,11 +260,8 @@ public final class LogRebuild {
         if (batch.getLong(0) >= endOffset && !own.isLastRewritten(endOffset)) {
             return false;
         }
-        if (BatchBytes.leavesGap(out.endOffset(), batch)) {
-            // An outdated manifest can confirm records that these files have since lost to compaction, with their
-            // marker.
-            unconfirmed.addAll(copiedBegins.values());
-            giveUpUnconfirmed();
+        if (mayHideMarker(out.endOffset(), batch)) {
+            unconfirmed.beforeUnverifiedGap(own);
         }
         if (batch.getLong(0) >= endOffset) {
             follow(own.expirations(), endOffset, true);
@@ -318,12 +308,8 @@ public final class LogRebuild {
                 ? transactions.isRemoved(
                         batch.getLong(BatchFormat.PRODUCER_ID), Math.max(startOffset, batch.getLong(0)))
                 : Optional.of(false);
-        if (removed.isEmpty()) {
-            unconfirmed.add(batch.getLong(0));
-        }
-        long producerId = batch.getLong(BatchFormat.PRODUCER_ID);
-        if (hasTransactionalRecords(batch) && !out.transactions().isOpen(producerId)) {
-            copiedBegins.put(producerId, batch.getLong(0));
+        if (hasTransactionalRecords(batch)) {
+            unconfirmed.copying(batch.getLong(BatchFormat.PRODUCER_ID), batch.getLong(0), removed.isPresent());
         }
         if (removed.orElse(false)) {
             out.skip(batch);
@@ -332,12 +318,8 @@ public final class LogRebuild {
         }
     }
 
-    /** Called where the marker of an unconfirmed transaction may be missing. */
-    private void giveUpUnconfirmed() {
-        out.transactions().open().values().stream()
-                .filter(producer -> unconfirmed.contains(producer.offset()))
-                .forEach(producer -> lostOutcomes.add(producer, out.endOffset()));
-        unconfirmed.clear();
+    private static boolean mayHideMarker(long previousEnd, ByteBuffer batch) {
+        return batch.getLong(0) > previousEnd || batch.getInt(BatchFormat.COUNT) == 0;
     }
 
     /** The first unverified batch that fits before an offset. Other replicas search only for what this one lacks. */

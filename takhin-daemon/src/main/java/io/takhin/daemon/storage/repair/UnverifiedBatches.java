@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public final class UnverifiedBatches implements BatchSource {
 
     /** Before this offset, batches are wanted only from damaged blocks, in which a changed offset could fit a gap. */
     private final long gapsEnd;
+
+    /** By base offset, the newest file of each segment that exists in several versions. */
+    private final NavigableMap<Long, SegmentName> newerVersions = new TreeMap<>();
 
     private final Deque<SegmentName> remaining;
     private @Nullable BatchScanner scanner;
@@ -52,6 +57,11 @@ public final class UnverifiedBatches implements BatchSource {
         this.files = files;
         this.manifest = manifest;
         this.remaining = new ArrayDeque<>(segments);
+        for (int i = 1; i < segments.size(); i++) {
+            if (segments.get(i).baseOffset() == segments.get(i - 1).baseOffset()) {
+                newerVersions.put(segments.get(i).baseOffset(), segments.get(i));
+            }
+        }
     }
 
     /** See {@link io.takhin.daemon.port.log.ReplicaStore#unverifiedBatches}. */
@@ -123,6 +133,20 @@ public final class UnverifiedBatches implements BatchSource {
         return rewritten && remaining.stream().allMatch(name -> name.baseOffset() >= endOffset);
     }
 
+    /** The end of the gap that a newer version of a file has in place of the batch at an offset, if there is one. */
+    Optional<Long> removedUntil(long offset) throws IOException {
+        var newer = newerVersions.floorEntry(offset);
+        if (newer == null) {
+            return Optional.empty();
+        }
+        try (var batches = new UnverifiedBatches(files, Manifest.EMPTY, List.of(newer.getValue()))) {
+            return batches.after(offset)
+                    .map(batch ->
+                            batch.getInt(BatchFormat.COUNT) == 0 ? BatchFormat.endOffsetAt(batch, 0) : batch.getLong(0))
+                    .filter(end -> end > offset);
+        }
+    }
+
     private void openNext() throws IOException {
         close();
         var name = remaining.removeFirst();
@@ -173,7 +197,11 @@ public final class UnverifiedBatches implements BatchSource {
         if (header.getLong(0) < gapsEnd) {
             return following.equals(Optional.of(end));
         }
-        return following.filter(base -> base >= nextOffset && base < end).isEmpty();
+        if (following.isEmpty()) {
+            // A changed offset would pass off the batches of later files as a gap.
+            return remaining.stream().noneMatch(name -> name.baseOffset() > nextOffset && name.baseOffset() < end);
+        }
+        return following.get() < nextOffset || following.get() >= end;
     }
 
     @Override
