@@ -305,6 +305,6 @@ public final class Values {
 
     /** A user's name, which may be written as Kafka's principal, {@code User:NAME}. */
     public static String user(String word) {
-        return text(word.startsWith(Acl.USER) ? word.substring(Acl.USER.length()) : word);
+        return text(word.replaceFirst("(?i)^" + Acl.USER + " *", ""));
     }
 }

@@ -42,15 +42,18 @@ public record QuotaSetCommand(Clients clients) implements Command {
                     "connection_creation_rate=")),
             QuotaSetCommand::limit);
     private static final Option<Optional<String>> USER = Option.value(
-                    "--user", "USER", "for this user; * for users without their own quota", Values::user)
+                    "--user",
+                    "USER",
+                    "for this user; * for users without their own quota",
+                    word -> entity(Values.user(word)))
             .completing(Completes.USER);
-    private static final Option<Optional<String>> CLIENT =
-            Option.value("--client", "ID", "for this client id; * for those without their own quota", Values::text);
+    private static final Option<Optional<String>> CLIENT = Option.value(
+            "--client", "ID", "for this client id; * for those without their own quota", QuotaSetCommand::entity);
     private static final Option<Optional<String>> ADDRESS = Option.value(
             "--address",
             "IP",
             "for connections from this IP address; * for those without their own quota",
-            Values::text);
+            QuotaSetCommand::entity);
 
     @Override
     public Description description() {
@@ -119,5 +122,10 @@ public record QuotaSetCommand(Clients clients) implements Command {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("invalid value \"" + text + "\" of " + name + ": expected a number", e);
         }
+    }
+
+    /** Kafka's tools print the default entity as {@code <default>}. */
+    private static String entity(String word) {
+        return word.equals("<default>") ? "*" : Values.text(word);
     }
 }

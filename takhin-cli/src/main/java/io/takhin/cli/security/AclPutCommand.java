@@ -18,6 +18,7 @@ import io.takhin.common.security.Acl;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** {@code acl allow} and {@code acl deny}. */
@@ -108,7 +109,7 @@ public record AclPutCommand(Clients clients, Acl.Permission permission) implemen
     }
 
     private static List<Acl.Operation> operations(String words) {
-        return Arrays.stream(words.split(",", -1))
+        return Arrays.stream(words.toLowerCase(Locale.ROOT).split(",", -1))
                 .map(Values.oneOf(Acl.Operation.class))
                 .toList();
     }

@@ -14,6 +14,8 @@ import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.AnonymousClientList;
 import io.takhin.common.admin.security.CaCreate;
+import io.takhin.common.admin.security.Quota;
+import io.takhin.common.admin.security.QuotaAlter;
 import io.takhin.common.admin.security.SecurityAuthorize;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.SecurityStatus;
@@ -40,6 +42,23 @@ class SecurityCommandsTest {
     private Path directory;
 
     @Test
+    void takesTheNamesOfAQuotaAsKafkaPrintsThem() {
+        // Given
+        var cluster = new FakeAdminClient()
+                .answering(
+                        SecurityMethods.QUOTA_ALTER,
+                        asked -> new QuotaAlter.Reply(((QuotaAlter.Request) asked).quota(), Change.CHANGED, false));
+
+        // When
+        new CliRun(cluster).run("quota", "set", "--user", "User:shop", "--client", "<default>", "request_percentage=5");
+
+        // Then
+        assertEquals(
+                new Quota("shop", "*", null, Map.of("request_percentage", 5.0)),
+                ((QuotaAlter.Request) cluster.requests().getFirst()).quota());
+    }
+
+    @Test
     void warnsIfThereIsNoEntryToRemove() {
         // Given
         var cli = new CliRun(new FakeAdminClient()
@@ -54,7 +73,7 @@ class SecurityCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"shop", "User:shop"})
+    @ValueSource(strings = {"shop", "User:shop", "user: shop"})
     void showsWhichEntryWasAdded(String user) {
         // Given
         var cluster = new FakeAdminClient().answering(SecurityMethods.ACL_ALTER, asked -> {
@@ -64,7 +83,7 @@ class SecurityCommandsTest {
         var cli = new CliRun(cluster);
 
         // When
-        var code = cli.run("acl", "allow", user, "write", "orders", "--prefix");
+        var code = cli.run("acl", "allow", user, "Write", "orders", "--prefix");
 
         // Then
         assertEquals(ExitCode.OK, code, cli.err());
