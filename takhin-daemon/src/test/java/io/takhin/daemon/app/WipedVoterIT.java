@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
@@ -78,6 +79,38 @@ class WipedVoterIT {
             var verified = cluster.call(3, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request());
             assertTrue(verified.identical(), verified.toString());
             assertFindsAnAlteredByte(cluster);
+        }
+    }
+
+    @Test
+    void aLeaderWhoseRaftFilesAreDeletedExitsAndIsRepairedAtItsStart() throws Exception {
+        try (var cluster = new ClusterProcesses(directory, 3)) {
+            // Given
+            cluster.startVoters(1, 2, 3);
+            cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false));
+            var acknowledged = new ArrayList<>(produce(cluster, 0));
+            int leader = cluster.leader("data-0");
+
+            // When
+            try (var groups = Files.list(cluster.data(leader).resolve("raft"))) {
+                for (var log : groups.map(group -> group.resolve("current"))
+                        .filter(Files::isDirectory)
+                        .toList()) {
+                    try (var open = Files.newDirectoryStream(log, "log_inprogress_*")) {
+                        for (var file : open) {
+                            Files.deleteIfExists(file);
+                        }
+                    }
+                }
+            }
+            acknowledged.addAll(produce(cluster, 100));
+
+            // Then
+            assertNotEquals(0, cluster.exit(leader));
+            assertTrue(cluster.log(leader).contains("was deleted while the node was writing it"), cluster.log(leader));
+            cluster.start(leader);
+            cluster.await("the node is ready", () -> cluster.health(leader).ready());
+            assertEquals(acknowledged, read(cluster, acknowledged.size()));
         }
     }
 
