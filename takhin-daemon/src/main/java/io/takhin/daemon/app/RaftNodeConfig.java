@@ -84,8 +84,10 @@ record RaftNodeConfig(Configuration configuration) {
         } else if (!identity.get().belongsTo(id, configuration.node().clusterId())) {
             throw TakhinException.of(
                     ErrorCode.CONFLICT,
-                    data + " belongs to " + identity.get().describe() + ", not to node " + id + " of cluster "
-                            + configuration.node().clusterId());
+                    data + " belongs to " + identity.get().describe() + ", not to node " + id
+                            + (configuration.node().clusterId().isEmpty()
+                                    ? ""
+                                    : " of cluster " + configuration.node().clusterId()));
         }
         return new RaftOptions(
                 id,
