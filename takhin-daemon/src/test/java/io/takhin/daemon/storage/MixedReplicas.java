@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assertions;
 
 /** One random history of three replicas of a partition, which ends with its first salvage. */
@@ -36,6 +37,9 @@ final class MixedReplicas {
 
     /** Whether the salvaged replica loses its current manifest, and has further faults that only this would show. */
     private final boolean isWrecked;
+
+    /** Whether a batch has moved by one offset, which within a gap only a manifest can show. */
+    private boolean hasShiftedBatch;
 
     private TopicState topic;
     private LogLoss loss = LogLoss.NONE;
@@ -134,6 +138,9 @@ final class MixedReplicas {
         loss = chosen.repairs.salvage(model.endOffset(), peers, true);
         trace.add("salvage " + chosen + " with " + peers.size() + " peers: " + loss);
         assertEquals(loss, chosen.repairs.salvage(model.endOffset(), peers, false), "the dry run");
+        if (hasShiftedBatch && loss.unverifiedOffsets() > 0) {
+            return;
+        }
         chosen.check();
         if (hasAllSegments) {
             model.newest(model.items(0, model.endOffset()))
@@ -147,6 +154,15 @@ final class MixedReplicas {
                 other.check();
             }
         }
+    }
+
+    private static List<Integer> batchPositions(ByteBuffer segment) {
+        return IntStream.iterate(
+                        0,
+                        at -> at + BatchFormat.RECORDS <= segment.limit(),
+                        at -> at + (int) BatchFormat.sizeAt(segment, at))
+                .boxed()
+                .toList();
     }
 
     private boolean isLost(ModelBatch.Item item) {
@@ -233,7 +249,10 @@ final class MixedReplicas {
                     Files.delete(file);
                 } else {
                     trace.add("change " + file.getFileName() + " of " + this);
-                    bytes[random.nextInt(bytes.length)] ^= 1;
+                    int position = random.nextInt(bytes.length);
+                    hasShiftedBatch |= file.toString().endsWith(".log")
+                            && batchPositions(ByteBuffer.wrap(bytes)).contains(position - (Long.BYTES - 1));
+                    bytes[position] ^= 1;
                     Files.write(file, file.equals(manifest) ? oldManifest : bytes);
                 }
                 current = false;
@@ -260,6 +279,7 @@ final class MixedReplicas {
         }
 
         private void outdateManifest() throws IOException {
+            damage();
             trace.add("outdate the manifest of " + this);
             for (var file : files()) {
                 boolean isEarly = file.getFileName().toString().compareTo("%020d".formatted(oldEnd)) < 0;
@@ -290,10 +310,7 @@ final class MixedReplicas {
                 var file = any(segments.subList(0, segments.size() - 2));
                 trace.add("raise the last offset in " + file.getFileName() + " of " + this);
                 var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-                int last = 0;
-                for (int at = 0; at < bytes.limit(); at += (int) BatchFormat.sizeAt(bytes, at)) {
-                    last = at;
-                }
+                int last = batchPositions(bytes).getLast();
                 Files.write(
                         file,
                         bytes.putLong(last, bytes.getLong(last) + (1L << random.nextInt(9)))
