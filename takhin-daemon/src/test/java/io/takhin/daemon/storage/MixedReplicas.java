@@ -307,13 +307,19 @@ final class MixedReplicas {
                     .filter(file -> file.toString().endsWith(".log"))
                     .toList();
             if (current && segments.size() > 2) {
-                var file = any(segments.subList(0, segments.size() - 2));
+                int index = random.nextInt(segments.size() - 2);
+                var file = segments.get(index);
+                boolean isLast = random.nextInt(3) == 0;
+                for (var later : isLast ? segments.subList(index + 1, segments.size()) : List.<Path>of()) {
+                    trace.add("delete " + later.getFileName());
+                    Files.delete(later);
+                }
                 trace.add("raise the last offset in " + file.getFileName() + " of " + this);
                 var bytes = ByteBuffer.wrap(Files.readAllBytes(file));
                 int last = batchPositions(bytes).getLast();
                 Files.write(
                         file,
-                        bytes.putLong(last, bytes.getLong(last) + (1L << random.nextInt(9)))
+                        bytes.putLong(last, bytes.getLong(last) + (1L << (isLast ? 40 : random.nextInt(9))))
                                 .array());
                 Files.delete(manifest);
             }

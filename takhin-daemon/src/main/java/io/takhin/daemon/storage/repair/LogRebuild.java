@@ -254,6 +254,7 @@ public final class LogRebuild {
         var batch = own.after(out.endOffset()).orElse(null);
         if (batch == null
                 || !own.isUnbrokenFrom(out.endOffset())
+                || !own.isAnchored(batch, endOffset)
                 || (batch.getLong(0) < out.endOffset() && out.endOffset() > startOffset)) {
             return false;
         }

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,20 @@ public final class UnverifiedBatches implements BatchSource {
     /** Whether its file has no damage between an offset and the batch that {@link #after} has returned. */
     boolean isUnbrokenFrom(long offset) {
         return position == nextPosition && nextOffset <= offset;
+    }
+
+    /**
+     * Whether something confirms that the offset of that batch is not too high: the batch before or after it, the name
+     * of the next file, or the end of the log.
+     */
+    boolean isAnchored(ByteBuffer batch, long logEndOffset) throws IOException {
+        long end = BatchFormat.endOffsetAt(batch, 0);
+        return batch.getLong(0) == nextOffset
+                || end == logEndOffset
+                || valid(Objects.requireNonNull(scanner), position + batch.limit())
+                        .filter(next -> next.getLong(0) >= end)
+                        .isPresent()
+                || remaining.stream().anyMatch(name -> name.baseOffset() == end);
     }
 
     /** Whether that file can have a gap up to an offset: it was compacted or salvaged, and no other begins before. */
