@@ -18,7 +18,7 @@ import java.time.Duration;
 public record TokenCreateCommand(Clients clients) implements Command {
 
     private static final Option<String> USER =
-            Option.required("--user", "NAME", "the user that the token authenticates", Values::user);
+            Option.required("--user", "NAME", "the user that the token authenticates", Values::text);
     private static final Option<Duration> TTL = Option.value(
             "--ttl", "TIME", "validity: 12h, 90d (default: 90d)", Values::positiveDuration, Duration.ofDays(90));
 

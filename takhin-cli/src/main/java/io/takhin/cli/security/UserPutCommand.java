@@ -13,6 +13,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.security.Acl;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +61,13 @@ public record UserPutCommand(Clients clients, Supplier<TerminalLease> terminals,
     }
 
     private UserPut.Reply create(Invocation invocation) throws IOException, InterruptedException {
+        var name = invocation.get(SecurityOptions.USER);
+        if (name.regionMatches(true, 0, Acl.USER, 0, Acl.USER.length())) {
+            throw TakhinException.of(
+                    ErrorCode.USAGE, "\"" + name + "\" is a principal: give the name without " + Acl.USER);
+        }
         var request = new UserPut.Request(
-                invocation.get(SecurityOptions.USER),
+                name,
                 Secrets.password(invocation, terminals, true),
                 invocation.get(SUPER),
                 UserPut.Before.MISSING,

@@ -59,6 +59,19 @@ class SecurityCommandsTest {
     }
 
     @Test
+    void createsNoUserWhoseNameIsAPrincipal() {
+        // Given
+        var cli = new CliRun(new FakeAdminClient());
+
+        // When
+        var code = cli.run("user", "create", "User:shop");
+
+        // Then
+        assertEquals(ExitCode.USAGE, code);
+        assertTrue(cli.err().contains("is a principal"), cli.err());
+    }
+
+    @Test
     void warnsIfThereIsNoEntryToRemove() {
         // Given
         var cli = new CliRun(new FakeAdminClient()
