@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache.TruncationSegments;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -102,7 +101,7 @@ final class LogFiles {
     void sync() throws IOException {
         if (open != null) {
             open.flush();
-            Objects.requireNonNull(identity).requireInPlace();
+            requireOpenFileInPlace();
             marks.synced(last);
         }
     }
@@ -112,6 +111,7 @@ final class LogFiles {
      * has no entries.
      */
     void closeSegment(long first, long end) throws IOException {
+        requireOpenFileInPlace();
         closeOpen();
         var file = file(LogSegmentStartEnd.valueOf(first));
         if (end < first) {
@@ -123,6 +123,7 @@ final class LogFiles {
 
     /** Truncates the log: removes the entries after {@code kept}. */
     void truncate(TruncationSegments segments, LogPosition kept) throws IOException {
+        requireOpenFileInPlace();
         marks.truncating(kept);
         closeOpen();
         delete(List.of(segments.getToDelete()));
@@ -166,6 +167,12 @@ final class LogFiles {
             closeOpen();
         } finally {
             marks.close();
+        }
+    }
+
+    private void requireOpenFileInPlace() throws IOException {
+        if (open != null && identity != null) {
+            identity.requireInPlace();
         }
     }
 
