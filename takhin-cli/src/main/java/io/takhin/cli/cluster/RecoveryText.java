@@ -100,7 +100,7 @@ final class RecoveryText {
                 + (loss.unverifiedOffsets() == 0
                         ? ""
                         : ", keeping " + Text.count(loss.unverifiedOffsets(), "offset")
-                                + " with a valid CRC, of which no manifest confirms that they belong to this"
-                                + " partition");
+                                + " with a valid CRC, of which no manifest confirms that they are complete and"
+                                + " belong to this partition");
     }
 }

@@ -295,8 +295,12 @@ final class MixedReplicas {
         private void overlayOldFiles() throws IOException {
             if (current && !copiedSinceOldManifest) {
                 trace.add("copy old files over " + this);
+                boolean all = random.nextBoolean();
+                Files.deleteIfExists(manifest);
                 for (var file : oldFiles.entrySet()) {
-                    Files.write(file.getKey(), file.getValue());
+                    if (all || random.nextBoolean()) {
+                        Files.write(file.getKey(), file.getValue());
+                    }
                 }
             }
         }

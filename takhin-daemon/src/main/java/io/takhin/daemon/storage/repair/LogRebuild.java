@@ -13,6 +13,7 @@ import io.takhin.daemon.storage.segment.BatchBytes;
 import io.takhin.daemon.storage.segment.BatchScanner;
 import io.takhin.daemon.storage.segment.EndedTransaction;
 import io.takhin.daemon.storage.segment.Segment;
+import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -48,6 +49,8 @@ public final class LogRebuild {
     private final LostOutcomes lostOutcomes;
     private final KnownTransactions transactions;
     private final UnconfirmedTransactions unconfirmed;
+    private final List<SegmentName> ownFiles;
+    private final NewerVersions newerVersions;
 
     private final long startOffset;
     private int copiedBatches;
@@ -84,6 +87,9 @@ public final class LogRebuild {
                 target.offsets().endOffset());
         this.out = new RebuiltLog(files, old, target, startOffset);
         this.unconfirmed = new UnconfirmedTransactions(out, lostOutcomes);
+        this.ownFiles = isSalvage ? OwnFiles.list(files, old) : List.of();
+        this.newerVersions =
+                new NewerVersions(files, old.endOffset() < target.offsets().endOffset() ? ownFiles : List.of());
     }
 
     /**
@@ -124,7 +130,8 @@ public final class LogRebuild {
     private boolean run(long endOffset, Predicate<LogLoss> accepts) throws IOException {
         int known = lostOutcomes.count();
         try (out;
-                var unverified = new UnverifiedBatches(files, old, isSalvage ? OwnFiles.list(files, old) : List.of())) {
+                newerVersions;
+                var unverified = new UnverifiedBatches(files, old, ownFiles)) {
             for (var segment : old.segments()) {
                 if (segment.endOffset() > startOffset && out.endOffset() < endOffset) {
                     rebuild(segment, Math.min(segment.endOffset(), endOffset), unverified);
@@ -158,6 +165,8 @@ public final class LogRebuild {
                 && segment.before().open().size() > out.transactions().open().size();
         boolean agrees = continues
                 && !revives
+                && !(newerVersions.beginBefore(endOffset)
+                        && !segment.after().open().isEmpty())
                 && !target.givenUp().overlaps(segment.baseOffset(), endOffset)
                 && !lostOutcomes.beginBefore(endOffset);
         if (isIntact(segment) && segment.endOffset() == endOffset && agrees) {
@@ -262,7 +271,7 @@ public final class LogRebuild {
             return false;
         }
         if (mayHideMarker(out.endOffset(), batch)) {
-            unconfirmed.beforeUnverifiedGap(own);
+            unconfirmed.beforeUnverifiedGap();
         }
         if (batch.getLong(0) >= endOffset) {
             follow(own.expirations(), endOffset, true);
@@ -342,7 +351,8 @@ public final class LogRebuild {
             } else {
                 out.skip(batch);
             }
-        } else if (hasTransactionalRecords(batch) && lostOutcomes.contains(batch)) {
+        } else if (hasTransactionalRecords(batch)
+                && (lostOutcomes.contains(batch) || newerVersions.lack(batch.getLong(0)))) {
             losses.lost(Math.max(startOffset, batch.getLong(0)), BatchFormat.endOffsetAt(batch, 0));
             out.skip(batch);
         } else {

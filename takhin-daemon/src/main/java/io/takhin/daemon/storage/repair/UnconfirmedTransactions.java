@@ -1,6 +1,5 @@
 package io.takhin.daemon.storage.repair;
 
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,9 +19,6 @@ final class UnconfirmedTransactions {
 
     /** For each producer, the first offset of its last transaction that began with a copied batch. */
     private final Map<Long, Long> copiedBegins = new HashMap<>();
-
-    /** For each producer, the first offset of the last transaction that was looked up in newer files. */
-    private final Map<Long, Long> checkedBegins = new HashMap<>();
 
     UnconfirmedTransactions(RebuiltLog out, LostOutcomes lostOutcomes) {
         this.out = out;
@@ -48,14 +44,9 @@ final class UnconfirmedTransactions {
     }
 
     /** Called at a gap after the end of the manifest, which may be outdated and so confirms nothing. */
-    void beforeUnverifiedGap(UnverifiedBatches own) throws IOException {
-        for (var producer : out.transactions().open().values()) {
-            Long begin = producer.offset();
-            if (begin.equals(copiedBegins.get(producer.id()))) {
-                lostOutcomes.add(producer, out.endOffset());
-            } else if (!begin.equals(checkedBegins.put(producer.id(), begin))) {
-                own.removedUntil(begin).ifPresent(end -> lostOutcomes.add(producer, end));
-            }
-        }
+    void beforeUnverifiedGap() {
+        out.transactions().open().values().stream()
+                .filter(producer -> copiedBegins.getOrDefault(producer.id(), -1L) == producer.offset())
+                .forEach(producer -> lostOutcomes.add(producer, out.endOffset()));
     }
 }

@@ -15,10 +15,9 @@ import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +35,6 @@ public final class UnverifiedBatches implements BatchSource {
 
     /** Before this offset, batches are wanted only from damaged blocks, in which a changed offset could fit a gap. */
     private final long gapsEnd;
-
-    /** By base offset, the newest file of each segment that exists in several versions. */
-    private final NavigableMap<Long, SegmentName> newerVersions = new TreeMap<>();
 
     private final Deque<SegmentName> remaining;
     private @Nullable BatchScanner scanner;
@@ -58,11 +54,6 @@ public final class UnverifiedBatches implements BatchSource {
         this.files = files;
         this.manifest = manifest;
         this.remaining = new ArrayDeque<>(segments);
-        for (int i = 1; i < segments.size(); i++) {
-            if (segments.get(i).baseOffset() == segments.get(i - 1).baseOffset()) {
-                newerVersions.put(segments.get(i).baseOffset(), segments.get(i));
-            }
-        }
     }
 
     /** See {@link io.takhin.daemon.port.log.ReplicaStore#unverifiedBatches}. */
@@ -140,7 +131,7 @@ public final class UnverifiedBatches implements BatchSource {
                 || valid(Objects.requireNonNull(scanner), position + batch.limit())
                         .filter(next -> next.getLong(0) >= end)
                         .isPresent()
-                || remaining.stream().anyMatch(name -> name.baseOffset() == end);
+                || laterBaseOffsets(end).anyMatch(base -> base == end);
     }
 
     /** Whether that file can have a gap up to an offset: it was compacted or salvaged, and no other begins before. */
@@ -148,18 +139,8 @@ public final class UnverifiedBatches implements BatchSource {
         return rewritten && remaining.stream().allMatch(name -> name.baseOffset() >= endOffset);
     }
 
-    /** The end of the gap that a newer version of a file has in place of the batch at an offset, if there is one. */
-    Optional<Long> removedUntil(long offset) throws IOException {
-        var newer = newerVersions.floorEntry(offset);
-        if (newer == null) {
-            return Optional.empty();
-        }
-        try (var batches = new UnverifiedBatches(files, Manifest.EMPTY, List.of(newer.getValue()))) {
-            return batches.after(offset)
-                    .map(batch ->
-                            batch.getInt(BatchFormat.COUNT) == 0 ? BatchFormat.endOffsetAt(batch, 0) : batch.getLong(0))
-                    .filter(end -> end > offset);
-        }
+    private LongStream laterBaseOffsets(long max) {
+        return remaining.stream().mapToLong(SegmentName::baseOffset).takeWhile(base -> base <= max);
     }
 
     private void openNext() throws IOException {
@@ -214,7 +195,7 @@ public final class UnverifiedBatches implements BatchSource {
         }
         if (following.isEmpty()) {
             // A changed offset would pass off the batches of later files as a gap.
-            return remaining.stream().noneMatch(name -> name.baseOffset() > nextOffset && name.baseOffset() < end);
+            return laterBaseOffsets(end - 1).noneMatch(base -> base > nextOffset);
         }
         return following.get() < nextOffset || following.get() >= end;
     }
