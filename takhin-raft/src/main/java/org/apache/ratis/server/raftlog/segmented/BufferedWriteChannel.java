@@ -56,6 +56,9 @@ final class BufferedWriteChannel implements Closeable {
     /** End of the blocks that have been written before, in bytes. */
     private long written;
 
+    /** Where the last end marker begins, in bytes. */
+    private long marked;
+
     private @Nullable IOException failure;
 
     private BufferedWriteChannel(File file, FileChannel channel, SegmentHeader header, ByteBuffer buffer)
@@ -82,7 +85,7 @@ final class BufferedWriteChannel implements Closeable {
         try {
             if (append) {
                 var header = header(file, channel);
-                long end = channel.size();
+                long end = endOfEntries(channel, header);
                 var log = startWith(file, channel, header, buffer);
                 log.position = end;
                 log.synced = end;
@@ -102,6 +105,13 @@ final class BufferedWriteChannel implements Closeable {
             channel.close();
             throw e;
         }
+    }
+
+    private static long endOfEntries(FileChannel channel, SegmentHeader header) throws IOException {
+        long marker = channel.size() - Long.BYTES;
+        var last = ByteBuffer.allocate(Long.BYTES);
+        channel.read(last, marker);
+        return last.getLong(0) == header.endMarker(marker) ? marker : channel.size();
     }
 
     /** Writes and syncs the header of an open file. The next write follows the header. */
@@ -181,6 +191,7 @@ final class BufferedWriteChannel implements Closeable {
         buffer.putLong(header.endMarker(position + buffer.position()));
         drain();
         position -= Long.BYTES;
+        marked = position;
     }
 
     /** Writes zeros after the end, so that the next small syncs need not update the file's size and blocks. */
@@ -239,14 +250,14 @@ final class BufferedWriteChannel implements Closeable {
     }
 
     /**
-     * Truncates the file after its last synced entry and syncs it. Then marks it as closed in the header, so that
-     * damage to the last entries can be told from an incomplete write.
+     * Truncates the file after its end marker, whose absence shows a later cut between two entries, and syncs it. Then
+     * marks it as closed in the header, so that damage to the last entries can be told from an incomplete write.
      */
     @Override
     public void close() throws IOException {
         try (channel) {
             if (channel.isOpen()) {
-                channel.truncate(failure == null ? position : synced);
+                channel.truncate(failure != null ? synced : position + (position == marked ? Long.BYTES : 0));
                 if (failure == null) {
                     channel.force(true);
                     channel.write(header.closed(true).bytes(), 0);

@@ -98,7 +98,8 @@ public final class LogSegment {
             Files.delete(file.toPath());
             return null;
         }
-        if (file.length() > segment.fileBytes) {
+        // Only a closed segment keeps its end marker: appends continue at the end of the file.
+        if (file.length() > segment.fileBytes + (segment.isOpen() ? 0 : Long.BYTES)) {
             // Preallocated space, earlier contents of the file, or an incomplete entry.
             FileUtils.truncateFile(file, segment.fileBytes);
         }

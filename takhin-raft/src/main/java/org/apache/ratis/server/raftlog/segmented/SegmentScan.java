@@ -27,10 +27,7 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
     public enum End {
         /** The file's name says that they end there. */
         CLOSED,
-        /**
-         * The end marker follows, or the header says that the file was closed: no later write to the file was
-         * completed.
-         */
+        /** The end marker follows: no later write to the file was completed. */
         MARKED,
         /** What follows may be an incomplete write, or damage. */
         UNKNOWN,

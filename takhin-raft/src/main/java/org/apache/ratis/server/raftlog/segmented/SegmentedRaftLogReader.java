@@ -135,7 +135,7 @@ final class SegmentedRaftLogReader implements Closeable {
             throw new CorruptedFileException(file, "entry " + next + " is missing at byte " + position);
         }
         long end = endOfData();
-        if (end <= position) {
+        if (end <= position || (end <= position + Long.BYTES && isAtEndMarker())) {
             return;
         }
         if (header.closed() || isFollowedByLaterEntry(end)) {
@@ -148,13 +148,12 @@ final class SegmentedRaftLogReader implements Closeable {
         if (last >= 0) {
             return next == last + 1 ? SegmentScan.End.CLOSED : SegmentScan.End.DAMAGED;
         }
-        if (header.closed() && position == bytes.size()) {
-            return SegmentScan.End.MARKED;
-        }
+        return isAtEndMarker() ? SegmentScan.End.MARKED : SegmentScan.End.UNKNOWN;
+    }
+
+    private boolean isAtEndMarker() throws IOException {
         var rest = bytes.at(position, Long.BYTES);
-        return rest.remaining() >= Long.BYTES && rest.getLong() == header.endMarker(position)
-                ? SegmentScan.End.MARKED
-                : SegmentScan.End.UNKNOWN;
+        return rest.remaining() >= Long.BYTES && rest.getLong() == header.endMarker(position);
     }
 
     /** The log that the file belongs to, after {@link #verifyHeader}. */

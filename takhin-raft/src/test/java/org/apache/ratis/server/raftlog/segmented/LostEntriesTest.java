@@ -179,6 +179,32 @@ class LostEntriesTest {
                 OfflineLog.read(directory.resolve("raft"), 0, snapshot).doubt().isPresent());
     }
 
+    @Test
+    void noCutOfAClosedFileHidesTheLossOfAnEntryWithoutTheMark() throws IOException {
+        // Given
+        current = Files.createDirectories(directory.resolve("raft/current"));
+        open();
+        log.persistMetadata(RaftStorageMetadata.valueOf(1, null));
+        log.appendEntry(SegmentFixture.entry(0, 10)).join();
+        log.appendEntry(SegmentFixture.entry(1, 10)).join();
+        log.close();
+        Files.delete(LogMark.file(current));
+        var file = current.resolve("log_inprogress_0");
+        var bytes = Files.readAllBytes(file);
+        for (int length = 0; length <= bytes.length; length++) {
+            // When
+            Files.write(file, Arrays.copyOf(bytes, length));
+
+            // Then
+            assertEquals(
+                    length < bytes.length,
+                    OfflineLog.read(directory.resolve("raft"), 0, snapshot)
+                            .doubt()
+                            .isPresent(),
+                    length + " bytes");
+        }
+    }
+
     private void check(String what, boolean reported, boolean exact) throws IOException {
         var guard = log.guard();
         assertEquals(term, log.loadMetadata().getTerm(), what);
@@ -294,7 +320,9 @@ class LostEntriesTest {
         }
         for (var file : files.entrySet()) {
             if (stop == Stop.TORN_WRITE && file.getKey().toString().contains("inprogress")) {
-                // The closed file ends after the last entry.
+                // The next entry overwrites the marker with which the closed file ends.
+                var closed = Files.readAllBytes(file.getKey());
+                Files.write(file.getKey(), Arrays.copyOf(closed, closed.length - Long.BYTES));
                 Files.write(
                         file.getKey(),
                         Arrays.copyOf(
