@@ -13,6 +13,7 @@ import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -36,6 +38,12 @@ import java.util.stream.Stream;
  * <p>A log that fails becomes one of the {@link OfflineReplicas}, without affecting the others.
  */
 public final class Replicas {
+
+    /** After a recovery of the metadata, an older state of a topic can have partitions that the newest lacks. */
+    private static final Comparator<DataGroupImage.Placed> BY_PARTITIONS_AND_AGE =
+            Comparator.<DataGroupImage.Placed>comparingInt(
+                            placed -> placed.topic().partitionCount())
+                    .thenComparingLong(DataGroupImage.Placed::metadataIndex);
 
     private final ReplicaStore store;
     /** The groups that have each topic open. Its monitor also guards changes of the store, which are rare. */
@@ -203,7 +211,7 @@ public final class Replicas {
             for (var placed : group.topics()) {
                 hold(placed.topic().id(), group.group());
                 expectEnd(placed.topic().id(), placed.metadataIndex());
-                newest.merge(placed.topic().id(), placed, (a, b) -> a.metadataIndex() >= b.metadataIndex() ? a : b);
+                newest.merge(placed.topic().id(), placed, BinaryOperator.maxBy(BY_PARTITIONS_AND_AGE));
             }
         }
         newest.keySet().removeAll(ending);

@@ -54,6 +54,11 @@ class OutdatedMetadataTest {
         Seeds.byDefault(1, 1).forEach(seed -> simulate(seed, cluster -> recover(cluster, command)));
     }
 
+    @Test
+    void aNodeStartsWhileOneOfItsDataGroupsStillHasTheLostPartitions() {
+        simulate(942018799, cluster -> recover(cluster, LostCommand.MORE_PARTITIONS));
+    }
+
     private static void recover(SimulatedCluster cluster, LostCommand command) {
         // Given
         var commands = new Commands(cluster);
