@@ -37,6 +37,7 @@ import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.PartitionReplicas;
+import io.takhin.daemon.port.log.PartitionStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -93,8 +95,7 @@ class PlacementIT {
                 }
                 for (var partition : after.partitions().toList()) {
                     awaitValues(List.of("0=b"), cluster.node(id), partition);
-                    assertEquals(
-                            1L, done(cluster.node(id).fetchStatus(partition)).highWatermark());
+                    assertEquals(1L, highWatermark(cluster.node(id), partition));
                 }
             }
 
@@ -645,6 +646,18 @@ class PlacementIT {
                 throw new AssertionError(e);
             }
         });
+    }
+
+    /** Waits while the balancer moves the leadership. */
+    private static long highWatermark(RaftBackend node, PartitionId partition) {
+        var found = new AtomicLong(-1);
+        RaftFixture.await("a leader of " + partition, TIMEOUT, () -> {
+            if (node.fetchStatus(partition).join() instanceof Outcome.Done<PartitionStatus>(var status)) {
+                found.set(status.highWatermark());
+            }
+            return found.get() >= 0;
+        });
+        return found.get();
     }
 
     /** Appends a record to each partition, through one of two nodes, which may not have opened it yet. */

@@ -14,7 +14,7 @@ import io.takhin.daemon.core.placement.ReplicaSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -67,17 +67,23 @@ public record LeaderRequests(
             // Otherwise the balancer would move the leaders away again.
             metadata.command(new MetadataCommand.HoldLeaders(clock.millis() + HELD.toMillis()), left(deadline));
         }
-        var moved = new ArrayList<LeaderTransfer.Moved>();
-        var moving = locations.groups().stream()
-                .limit(request.to() == null ? 1 : Long.MAX_VALUE)
-                .filter(group -> group.has(to) && !group.isLedBy(to) && canBeLedBy(group, to))
-                .toList();
-        for (var group : moving) {
-            if (request.dryRun() || transfer(group, to, deadline, !moved.isEmpty())) {
-                moved.add(new LeaderTransfer.Moved(group.name(), group.leaderName(), String.valueOf(to)));
+        var moved = new LinkedHashMap<String, LeaderTransfer.Moved>();
+        // An election, or a transfer that the balancer had begun, can take a group away meanwhile.
+        List<LocatedRaftGroup> moving;
+        do {
+            moving = locations.groups().stream()
+                    .limit(request.to() == null ? 1 : Long.MAX_VALUE)
+                    .filter(group -> group.has(to) && !group.isLedBy(to) && canBeLedBy(group, to))
+                    .toList();
+            for (var group : moving) {
+                if (request.dryRun() || transfer(group, to, deadline, !moved.isEmpty())) {
+                    moved.putIfAbsent(
+                            group.name(),
+                            new LeaderTransfer.Moved(group.name(), group.leaderName(), String.valueOf(to)));
+                }
             }
-        }
-        return new LeaderTransfer.Reply(request.dryRun(), moved);
+        } while (!moving.isEmpty() && !request.dryRun() && request.to() != null);
+        return new LeaderTransfer.Reply(request.dryRun(), List.copyOf(moved.values()));
     }
 
     private void refuseLostGroups(int to) {
