@@ -68,21 +68,22 @@ public record LeaderRequests(
             metadata.command(new MetadataCommand.HoldLeaders(clock.millis() + HELD.toMillis()), left(deadline));
         }
         var moved = new LinkedHashMap<String, LeaderTransfer.Moved>();
-        // An election, or a transfer that the balancer had begun, can take a group away meanwhile.
-        List<LocatedRaftGroup> moving;
-        do {
-            moving = locations.groups().stream()
+        // A group that the node led at first can be taken away meanwhile. None is moved twice: a node that is unfit
+        // to lead gives its groups away again.
+        for (int pass = 0; pass < 2; pass++) {
+            var moving = locations.groups().stream()
                     .limit(request.to() == null ? 1 : Long.MAX_VALUE)
                     .filter(group -> group.has(to) && !group.isLedBy(to) && canBeLedBy(group, to))
+                    .filter(group -> !moved.containsKey(group.name()))
                     .toList();
             for (var group : moving) {
                 if (request.dryRun() || transfer(group, to, deadline, !moved.isEmpty())) {
-                    moved.putIfAbsent(
+                    moved.put(
                             group.name(),
                             new LeaderTransfer.Moved(group.name(), group.leaderName(), String.valueOf(to)));
                 }
             }
-        } while (!moving.isEmpty() && !request.dryRun() && request.to() != null);
+        }
         return new LeaderTransfer.Reply(request.dryRun(), List.copyOf(moved.values()));
     }
 
