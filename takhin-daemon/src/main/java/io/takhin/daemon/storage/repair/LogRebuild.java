@@ -354,6 +354,10 @@ public final class LogRebuild {
         } else if (hasTransactionalRecords(batch)
                 && (lostOutcomes.contains(batch) || newerVersions.lack(batch.getLong(0)))) {
             losses.lost(Math.max(startOffset, batch.getLong(0)), BatchFormat.endOffsetAt(batch, 0));
+            if (!lostOutcomes.contains(batch)) {
+                // It may have had a tombstone for an older record that stays.
+                losses.revived(BatchFormat.endOffsetAt(batch, 0));
+            }
             out.skip(batch);
         } else {
             out.append(batch);
