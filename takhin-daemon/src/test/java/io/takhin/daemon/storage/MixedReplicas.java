@@ -19,16 +19,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Assertions;
 
 /** One random history of three replicas of a partition, which ends with its first salvage. */
 final class MixedReplicas {
+    private static final int LAST_BYTE_OF_OFFSET = Long.BYTES - 1;
+
     private final Random random;
     private final RandomBatches batches;
     private final ModelLog model = new ModelLog(0, List.of());
@@ -38,8 +43,8 @@ final class MixedReplicas {
     /** Whether the salvaged replica loses its current manifest, and has further faults that only this would show. */
     private final boolean isWrecked;
 
-    /** Whether a batch has moved by one offset, which within a gap only a manifest can show. */
-    private boolean hasShiftedBatch;
+    /** The new offsets of batches that have moved by one, which within a gap only a manifest can show. */
+    private final Set<Long> shiftedOffsets = new HashSet<>();
 
     private TopicState topic;
     private LogLoss loss = LogLoss.NONE;
@@ -138,7 +143,7 @@ final class MixedReplicas {
         loss = chosen.repairs.salvage(model.endOffset(), peers, true);
         trace.add("salvage " + chosen + " with " + peers.size() + " peers: " + loss);
         assertEquals(loss, chosen.repairs.salvage(model.endOffset(), peers, false), "the dry run");
-        if (hasShiftedBatch && loss.unverifiedOffsets() > 0) {
+        if (keepsShiftedBatch(chosen)) {
             return;
         }
         chosen.check();
@@ -154,6 +159,20 @@ final class MixedReplicas {
                 other.check();
             }
         }
+    }
+
+    /** Such a log has another history than the model. It must call that batch unconfirmed, and misplace no other. */
+    private boolean keepsShiftedBatch(Replica replica) throws IOException {
+        var added = SalvageOracle.read(replica.log()).items(0, model.endOffset()).stream()
+                .filter(item -> !model.has(item))
+                .toList();
+        added.forEach(item -> assertTrue(
+                item.isMarker() || shiftedOffsets.contains(item.offset()), () -> replica + " has added " + item));
+        long shifted = added.stream()
+                .filter(item -> shiftedOffsets.contains(item.offset()) && !isLost(item))
+                .count();
+        assertTrue(shifted <= loss.unverifiedOffsets(), "a shifted batch counts as confirmed");
+        return shifted > 0;
     }
 
     private static List<Integer> batchPositions(ByteBuffer segment) {
@@ -250,9 +269,17 @@ final class MixedReplicas {
                 } else {
                     trace.add("change " + file.getFileName() + " of " + this);
                     int position = random.nextInt(bytes.length);
-                    hasShiftedBatch |= file.toString().endsWith(".log")
-                            && batchPositions(ByteBuffer.wrap(bytes)).contains(position - (Long.BYTES - 1));
+                    boolean shifts = file.toString().endsWith(".log")
+                            && batchPositions(ByteBuffer.wrap(bytes)).contains(position - LAST_BYTE_OF_OFFSET);
                     bytes[position] ^= 1;
+                    if (shifts) {
+                        var batch = ByteBuffer.wrap(bytes)
+                                .position(position - LAST_BYTE_OF_OFFSET)
+                                .slice();
+                        LongStream.range(batch.getLong(0), BatchFormat.endOffsetAt(batch, 0))
+                                .limit(model.endOffset())
+                                .forEach(shiftedOffsets::add);
+                    }
                     Files.write(file, file.equals(manifest) ? oldManifest : bytes);
                 }
                 current = false;

@@ -40,6 +40,7 @@ class SegmentedRaftLogWorkerTest {
 
     private final AtomicInteger synced = new AtomicInteger();
     private final AtomicInteger failures = new AtomicInteger();
+    private volatile Runnable afterSync = synced::incrementAndGet;
     private SegmentedRaftLog log;
 
     @BeforeEach
@@ -56,7 +57,7 @@ class SegmentedRaftLogWorkerTest {
                         failures.incrementAndGet();
                     }
                 })
-                .setSubmitUpdateCommitEvent(synced::incrementAndGet)
+                .setSubmitUpdateCommitEvent(() -> afterSync.run())
                 .build();
         log.open(-1, _ -> {});
     }
@@ -234,6 +235,31 @@ class SegmentedRaftLogWorkerTest {
         assertThrows(CompletionException.class, () -> await(log.appendEntry(entry(30, 1_000))));
         assertTrue(log.getFlushIndex() < 29);
         assertEquals(1, failures.get());
+    }
+
+    @Test
+    void reportsNoFailureOfAWriterThatOutlivesItsLog() throws IOException {
+        // Given: the writer hangs with an entry in its queue, and the close stops waiting for it
+        var hanging = new CompletableFuture<Boolean>();
+        var released = new CompletableFuture<Boolean>();
+        afterSync = () -> {
+            hanging.complete(true);
+            await(released);
+        };
+        var _ = log.appendEntry(entry(0, 10));
+        await(hanging);
+        var queued = log.appendEntry(entry(1, 10));
+        Thread.currentThread().interrupt();
+        log.close();
+        assertTrue(Thread.interrupted());
+
+        // When
+        Files.move(directory.resolve("raft/current"), directory.resolve("raft/gone"));
+        released.complete(true);
+
+        // Then
+        assertThrows(ExecutionException.class, () -> queued.get(AWAIT_TIMEOUT_S, TimeUnit.SECONDS));
+        assertEquals(0, failures.get());
     }
 
     private static <T> T await(CompletableFuture<T> future) {
