@@ -1,6 +1,8 @@
 package io.takhin.daemon.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -90,6 +92,16 @@ class StoreSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void manyLogsFromSeveralReplicasShowTheTrueHistory() {
         Seeds.byDefault(101, 2000).forEach(seed -> new MixedReplicas(seed).run());
+    }
+
+    @Test
+    void aSalvageOfFilesFromBeforeAndAfterACompactionSaysThatKeysMayReturn() {
+        // When: an old file has a record whose tombstone the newer ones no longer have
+        var history = String.join("\n", new MixedReplicas(7_000_480).run());
+
+        // Then
+        assertTrue(history.contains("copy old files") && history.contains("lostOffsets=0"), history);
+        assertFalse(history.contains("revivedBefore=0"), history);
     }
 
     @Test

@@ -307,7 +307,9 @@ public final class LogRebuild {
 
     /** Called before the offsets up to one are taken from a source. */
     private void follow(Expirations source, long endOffset, boolean hasGaps) {
-        if (!out.follow(source) && hasGaps) {
+        // Files from before and after a compaction are like two replicas, although they are in one directory.
+        boolean fits = out.follow(source) && !newerVersions.beginBefore(endOffset);
+        if (!fits && hasGaps) {
             losses.revived(Math.min(endOffset, source.endOffset()));
         }
     }
