@@ -14,10 +14,10 @@ public enum PortKind {
     ADMIN("an admin port or another HTTP server");
 
     /** The first bytes of the probe: the size, the key and the version of an ApiVersions request. */
-    public static final long PROBE = 0x0000_000E_0012_0000L;
+    private static final long PROBE = 0x0000_000E_0012_0000L;
 
     /** How a Raft port answers those. */
-    public static final long RAFT_ANSWER = 0x7461_6B68_696E_0000L;
+    private static final long RAFT_ANSWER = 0x7461_6B68_696E_0000L;
 
     private static final int CORRELATION_ID = 0x7461_6B68;
     private static final int HTTP = 0x4854_5450;
@@ -58,6 +58,16 @@ public enum PortKind {
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * What a Raft port sends before it closes a connection that has begun with these eight bytes; empty unless it is
+     * the probe.
+     */
+    public static byte[] raftAnswer(long preface) {
+        return preface == PROBE
+                ? ByteBuffer.allocate(Long.BYTES).putLong(RAFT_ANSWER).array()
+                : new byte[0];
     }
 
     private static Optional<PortKind> of(long answer) {

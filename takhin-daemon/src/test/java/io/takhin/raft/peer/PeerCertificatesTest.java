@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.net.NodeTls;
+import io.takhin.common.net.PortKind;
 import io.takhin.daemon.core.security.CertificateAuthority;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
@@ -25,9 +26,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,6 +127,17 @@ class PeerCertificatesTest {
             }
         });
         assertTrue(plain.contains("a plain connection, but this cluster requires TLS"), plain);
+    }
+
+    @Test
+    void namesItsKindOfPortToAClientWithoutTls() throws Exception {
+        // When
+        var kind = new AtomicReference<Optional<String>>();
+        var answer = answerTo(address -> kind.set(PortKind.ADMIN.mismatch("127.0.0.1:" + address.getPort())));
+
+        // Then
+        assertEquals(Optional.of("a Raft port"), kind.get());
+        assertTrue(answer.contains("requires TLS"), answer);
     }
 
     /** An attacker trusts the real CA, so only the accepting node can end the handshake. */

@@ -191,12 +191,8 @@ final class PeerChannel implements AutoCloseable {
             accepted.waitingSinceNanos = PeerTimer.now();
             long preface = ByteBuffer.wrap(accepted.read(Long.BYTES)).getLong();
 
-            if (preface == PortKind.PROBE) {
-                accepted.write(() -> accepted.out.write(ByteBuffer.allocate(Long.BYTES)
-                        .putLong(PortKind.RAFT_ANSWER)
-                        .array()));
-            }
             if (preface != PREFACE) {
+                accepted.write(() -> accepted.out.write(PortKind.raftAnswer(preface)));
                 throw new PeerProtocolException(mismatch(preface));
             }
             var greeting = PeerHandshake.read(accepted.in, PeerHandshake.Greeting.class);

@@ -2,8 +2,10 @@ package io.takhin.raft.peer;
 
 import io.takhin.common.net.HandshakeLimit;
 import io.takhin.common.net.NodeTls;
+import io.takhin.common.net.PortKind;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -74,9 +76,20 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
             return named(secured, tls);
         }
         if (tls.required()) {
+            if (first == 0) {
+                answerProbe(socket, timeoutMs);
+            }
             throw new PeerProtocolException("a plain connection, but this cluster requires TLS between nodes");
         }
         return plain(socket, consumed);
+    }
+
+    /** Lets a command that was given this port name the mistake. The probe's first byte, 0, has been read. */
+    private static void answerProbe(Socket socket, int timeoutMs) throws IOException {
+        try (var _ = new HandshakeLimit(socket, timeoutMs)) {
+            var plain = plain(socket, (byte) 0);
+            plain.out.write(PortKind.raftAnswer(new DataInputStream(plain.in).readLong()));
+        }
     }
 
     private static PeerSocket plain(Socket socket, byte... consumed) throws IOException {
