@@ -337,6 +337,7 @@ class CommandLineTest {
         "operator raft list-peers, node list",
         "operator raft remove-peer -id 4, remove-server",
         "redpanda admin brokers decommission 4, remove-server",
+        "redpanda admin brokers recommission 4, node undrain",
         "move-leader 2, leader transfer",
         "server drain 2, node drain",
         "status, health",

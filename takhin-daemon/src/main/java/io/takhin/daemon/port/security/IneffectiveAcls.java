@@ -22,6 +22,9 @@ public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> pr
 
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._*-]+");
 
+    /** Commas in a name that is neither the subject of a certificate nor from the identity provider. */
+    private static final Pattern USER_LIST = Pattern.compile(Acl.USER + "(?!" + Acl.PROVIDER_PREFIX + ")[^=,]*,[^=]*");
+
     /** A line for each of these entries that has no effect. */
     public List<String> among(List<Acl> acls) {
         return acls.stream()
@@ -54,6 +57,10 @@ public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> pr
         }
         if (principal.endsWith(Acl.ANY) && !principal.equals(Acl.USER + Acl.ANY)) {
             return Optional.of("principals are compared literally, except for User:*");
+        }
+        if (USER_LIST.matcher(principal).matches()
+                && !state.users().containsKey(principal.substring(Acl.USER.length()))) {
+            return Optional.of("no user has this name; each user needs an entry of its own");
         }
         if (acl.name().contains(Acl.ANY) && !(acl.name().equals(Acl.ANY) && acl.pattern() == Acl.Pattern.LITERAL)) {
             return Optional.of("* is a wildcard only as the whole name; use a prefix without it");

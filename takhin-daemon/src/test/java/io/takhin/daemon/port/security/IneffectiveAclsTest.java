@@ -22,6 +22,8 @@ class IneffectiveAclsTest {
         User:alice      | LITERAL  | orders  | localhost       | an IP address
         User:alice      | LITERAL  | a,b     | *               | no topic can have
         User:alice      | LITERAL  | orders  | ::1             | eight groups
+        User:alice,bob  | LITERAL  | orders  | *               | each user needs
+        User:CN=a,O=b   | LITERAL  | orders  | *               |
         """)
     void namesDenialsThatNoRequestMatches(
             String principal, Acl.Pattern pattern, String name, String host, String reason) {
