@@ -135,7 +135,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
                             destination,
                             run.clusterId,
                             point.key().timeMs(),
-                            topics.size(),
+                            point.metadata().topicCount(),
                             point.recordBytes(topics)));
         }
     }

@@ -244,7 +244,7 @@ public final class BackupListCommand implements Command {
                 points.getFirst().timeMs(),
                 key.timeMs(),
                 points.size(),
-                newest.map(point -> point.metadata().topics().size()).orElse(-1),
+                newest.map(point -> point.metadata().topicCount()).orElse(-1),
                 newest.map(point -> point.recordBytes(point.metadata().topics()))
                         .orElse(0L),
                 gaps);

@@ -126,7 +126,7 @@ public final class BackupRestoreCommand implements Command {
                                 directory.toString(),
                                 restored.clusterId(),
                                 point.key().timeMs(),
-                                topics.size(),
+                                point.metadata().topicCount(),
                                 restored.bytes(),
                                 source.leftOut(input)));
             }

@@ -4,6 +4,7 @@ import io.takhin.cli.output.Text;
 import io.takhin.cli.state.ApplyResult.Action;
 import io.takhin.cli.state.ApplyResult.Change;
 import io.takhin.cli.state.ApplyResult.Kind;
+import io.takhin.cli.topic.TopicCreateCommand;
 import io.takhin.cli.topic.TopicReader;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
@@ -16,6 +17,7 @@ import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.TopicNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +35,7 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
 
     /** Adds the steps to these topics. */
     void plan(List<ClusterState.Topic> wanted) {
-        var existing = client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(false), timeout).topics().stream()
+        var existing = client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(true), timeout).topics().stream()
                 .collect(Collectors.toMap(TopicSummary::name, Function.identity(), (a, b) -> a, TreeMap::new));
         var named = new LinkedHashMap<String, ClusterState.Topic>();
         for (var topic : wanted) {
@@ -65,7 +67,7 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
             }
         }
         existing.values().stream()
-                .filter(topic -> !named.containsKey(topic.name()))
+                .filter(topic -> !named.containsKey(topic.name()) && !TopicNames.isInternal(topic.name()))
                 .forEach(this::unlisted);
     }
 
@@ -123,6 +125,8 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                             AdminMethods.TOPIC_ALTER,
                             new TopicAlter.Request(topic.name(), Map.of(), List.of(), dryRun, wanted),
                             timeout));
+        } else {
+            TopicCreateCommand.unmetFactor(known, wanted).ifPresent(warn);
         }
     }
 

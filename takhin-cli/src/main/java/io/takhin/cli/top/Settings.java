@@ -1,5 +1,6 @@
 package io.takhin.cli.top;
 
+import io.takhin.common.model.TopicNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +73,7 @@ record Settings(
 
     /** Whether a topic passes the filter. */
     boolean shows(String topic) {
-        return (internal || !topic.startsWith("__"))
+        return (internal || !TopicNames.isInternal(topic))
                 && topic.toLowerCase(Locale.ROOT).contains(filter.toLowerCase(Locale.ROOT));
     }
 

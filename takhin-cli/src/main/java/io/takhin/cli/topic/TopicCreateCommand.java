@@ -16,6 +16,7 @@ import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** {@code topic create}. */
 public record TopicCreateCommand(Clients clients) implements Command {
@@ -77,13 +79,35 @@ public record TopicCreateCommand(Clients clients) implements Command {
                     VIEW,
                     Created::new,
                     reply -> reply.change() != Change.UNCHANGED && !invocation.get(DryRun.OPTION),
-                    name -> client.call(
-                            AdminMethods.TOPIC_CREATE,
-                            request(invocation, name, configs),
-                            invocation.globals().timeoutOrDefault()));
+                    name -> {
+                        var reply = client.call(
+                                AdminMethods.TOPIC_CREATE,
+                                request(invocation, name, configs),
+                                invocation.globals().timeoutOrDefault());
+                        if (reply.change() == Change.UNCHANGED) {
+                            unmetFactor(reply.topic(), invocation.get(REPLICATION))
+                                    .ifPresent(invocation::warn);
+                        }
+                        return reply;
+                    });
         } catch (TakhinException e) {
             throw TopicConfigs.suggesting(e, configs.keySet());
         }
+    }
+
+    /**
+     * The warning for a topic that was created with the requested replication factor (0 for any), but has another one
+     * now.
+     */
+    public static Optional<String> unmetFactor(TopicSummary topic, int requested) {
+        if (requested == 0 || requested == topic.replicationFactor()) {
+            return Optional.empty();
+        }
+        return Optional.of("topic " + topic.name() + " has " + Text.count(topic.replicationFactor(), "replica")
+                + ", not " + requested
+                + (requested < topic.replicationFactor()
+                        ? "; to remove replicas, run: takhin topic alter " + topic.name() + " -r " + requested
+                        : "; for the reason, run: takhin health"));
     }
 
     private static TopicCreate.Request request(Invocation invocation, String name, Map<String, String> configs) {

@@ -1,5 +1,6 @@
 package io.takhin.cli.user;
 
+import io.takhin.common.model.TopicNames;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -114,6 +115,6 @@ public record NameCache(Path directory) {
                 return false;
             }
         }
-        return !name.isEmpty() && !name.startsWith("__");
+        return !name.isEmpty() && !TopicNames.isInternal(name);
     }
 }

@@ -37,6 +37,7 @@ class BootstrapIT {
             var script = List.of(
                     "init --id 1 --data-dir " + data + " --raft " + daemons.raft(1),
                     "wait ready",
+                    "topic create early -r 1 --if-not-exists",
                     "add-voter 2 " + daemons.raft(2),
                     "add-learner 3 " + daemons.raft(3),
                     "wait nodes=2",
@@ -58,7 +59,31 @@ class BootstrapIT {
             // Then
             assertTrue(first.contains("shop") && first.contains("60000"), first);
             assertEquals(first, run("export"));
+            run("wait in-sync");
+            assertTrue(run("topic create early -r 2 --if-not-exists").contains("unchanged"));
             assertEquals("1\n2\n3\n", run("node list -o name"));
+        }
+    }
+
+    @Test
+    void onlyTheTopicsOfCoordinatorsAreInternal() throws IOException {
+        try (daemons) {
+            // Given: a name that Debezium uses
+            daemons.startVoters(directory, 1);
+            var file = Files.writeString(directory.resolve("state.yaml"), "topics: [{name: __debezium-heartbeat.db}]");
+            run("apply -f " + file);
+            run("group seek readers --topic __debezium-heartbeat.db --to start --yes");
+
+            // When
+            var repeated = run("apply --prune --yes -f " + file);
+
+            // Then
+            assertTrue(repeated.contains("unchanged"), repeated);
+            assertTrue(run("export").contains("__debezium-heartbeat.db"));
+            assertEquals("__debezium-heartbeat.db\n", run("topic list -o name"));
+            assertTrue(run("topic list --internal").contains("__consumer_offsets"));
+            var backup = run("backup create " + directory.resolve("backup"));
+            assertTrue(backup.contains(" of 1 topic "), backup);
         }
     }
 

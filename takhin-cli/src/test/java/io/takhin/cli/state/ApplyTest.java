@@ -142,6 +142,7 @@ class ApplyTest {
         assertEquals(
                 changes,
                 client.requests().contains(new TopicAlter.Request("orders", Map.of(), List.of(), false, inFile)));
+        assertEquals(inFile == 1, cli.err().contains("has 3 replicas, not 1"), cli.err());
     }
 
     @ParameterizedTest

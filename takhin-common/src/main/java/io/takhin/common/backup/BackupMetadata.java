@@ -5,6 +5,7 @@ import io.takhin.common.admin.security.Quota;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.json.Doc;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.model.TopicNames;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import java.util.List;
@@ -87,5 +88,10 @@ public record BackupMetadata(
         public String toString() {
             return name + " (" + mechanism + ")";
         }
+    }
+
+    /** The number of topics that are not internal. */
+    public int topicCount() {
+        return TopicNames.count(topics.stream().map(TopicDefinition::name));
     }
 }

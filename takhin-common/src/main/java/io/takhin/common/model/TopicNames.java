@@ -3,6 +3,7 @@ package io.takhin.common.model;
 import io.takhin.common.config.Limit;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The rules for topic names, identical to Kafka's. */
 public final class TopicNames {
@@ -28,6 +29,11 @@ public final class TopicNames {
     /** Whether a topic contains the state of coordinators, so that clients can't write to it. */
     public static boolean isInternal(String name) {
         return INTERNAL.contains(name);
+    }
+
+    /** The number of topics as all commands show it: without the internal ones. */
+    public static int count(Stream<String> names) {
+        return (int) names.filter(name -> !isInternal(name)).count();
     }
 
     /** Why a name is invalid, empty if it is valid. */

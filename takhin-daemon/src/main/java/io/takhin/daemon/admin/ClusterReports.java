@@ -9,6 +9,7 @@ import io.takhin.common.admin.stream.WatchUpdate;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -59,7 +60,7 @@ public record ClusterReports(
     public ClusterInfo info() {
         var view = state.cluster();
         var topics = state.metadata().topics().stream()
-                .filter(topic -> !TopicSummaries.isInternal(topic))
+                .filter(topic -> !TopicNames.isInternal(topic.name()))
                 .toList();
         return new ClusterInfo(
                 view.clusterId(),
@@ -322,7 +323,7 @@ public record ClusterReports(
                         moves.requested(topic.partition(number))
                                 .map(ReplicaTarget::replicas)
                                 .orElse(0));
-                if (Math.min(wanted, topic.replicationFactor()) > hosts && !TopicSummaries.isInternal(topic)) {
+                if (Math.min(wanted, topic.replicationFactor()) > hosts && !TopicNames.isInternal(topic.name())) {
                     withoutNodes.add(topic, number);
                 }
                 wanted = Math.min(wanted, hosts);

@@ -65,9 +65,4 @@ public final class TopicSummaries {
         }
         return List.copyOf(new TreeSet<>(requested));
     }
-
-    /** Whether it is an internal topic. Their names start with two underscores, as in Kafka. */
-    public static boolean isInternal(TopicState topic) {
-        return topic.name().startsWith("__");
-    }
 }

@@ -82,8 +82,13 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         if (requested.partitions() > 0 && requested.partitions() != topic.partitionCount()) {
             differences.add("partitions " + topic.partitionCount() + " (requested " + requested.partitions() + ")");
         }
-        if (requested.replicationFactor() > 0 && requested.replicationFactor() != topic.replicationFactor()) {
-            differences.add("replication factor " + topic.replicationFactor() + " (requested "
+        var summary =
+                TopicSummaries.summary(backend, topic, backend.sizesElsewhere().join());
+        // A topic gets further replicas when its cluster grows, and a script may name either number.
+        if (requested.replicationFactor() > 0
+                && requested.replicationFactor() != topic.replicationFactor()
+                && requested.replicationFactor() != summary.replicationFactor()) {
+            differences.add("replication factor " + summary.replicationFactor() + " (requested "
                     + requested.replicationFactor() + ")");
         }
         differences.addAll(configDifferences(requested.configs(), topic.configs()));
@@ -93,10 +98,7 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                             "topic " + topic.name() + " exists and differs: " + String.join(", ", differences))
                     .withHint("name its present settings, or change them with takhin topic alter or takhin apply");
         }
-        return new TopicCreate.Reply(
-                Change.UNCHANGED,
-                requested.dryRun(),
-                TopicSummaries.summary(backend, topic, backend.sizesElsewhere().join()));
+        return new TopicCreate.Reply(Change.UNCHANGED, requested.dryRun(), summary);
     }
 
     /**

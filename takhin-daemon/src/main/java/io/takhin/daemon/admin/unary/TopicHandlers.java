@@ -7,6 +7,7 @@ import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.admin.ByDataGroup;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.TopicSummaries;
@@ -45,7 +46,7 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         var elsewhere = backend.sizesElsewhere().join();
         var replicas = new ByDataGroup<>(backend, backend::replicas);
         return new TopicList.Reply(image.topicsByName().stream()
-                .filter(topic -> request.internal() || !TopicSummaries.isInternal(topic))
+                .filter(topic -> request.internal() || !TopicNames.isInternal(topic.name()))
                 .map(topic -> TopicSummaries.summary(backend, topic, elsewhere)
                         .withReplicas(underReplicated(topic, replicas.of(topic)), lowerFactor(image, topic)))
                 .toList());

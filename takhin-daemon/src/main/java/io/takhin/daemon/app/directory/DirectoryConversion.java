@@ -5,6 +5,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.app.settings.DataGroups;
 import io.takhin.daemon.app.settings.LogOptions;
 import io.takhin.daemon.cluster.apply.InitialSnapshots;
@@ -15,6 +16,7 @@ import io.takhin.daemon.cluster.recover.InitialRaftLogs;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicDistribution;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.direct.CommandLogEnd;
 import io.takhin.daemon.direct.CommandReplay;
@@ -83,7 +85,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
                 }
             }
             var image = image(copy, wanted);
-            return new Converted(image.clusterId(), image.topics().size());
+            return new Converted(image.clusterId(), topicCount(image));
         } finally {
             DurableFiles.deleteTree(copy);
         }
@@ -121,7 +123,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
                 .write(data);
         reached.accept(Step.IDENTITY_WRITTEN);
         finish();
-        return new Converted(image.clusterId(), image.topics().size());
+        return new Converted(image.clusterId(), topicCount(image));
     }
 
     /** Deletes the command log, the synced offsets and the snapshot of the producers, which a cluster does not use. */
@@ -163,5 +165,9 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
                     .withHint("a conversion does not change the cluster id");
         }
         return TopicDistribution.redistributed(image, groups);
+    }
+
+    private static int topicCount(MetadataImage image) {
+        return TopicNames.count(image.topicsByName().stream().map(TopicState::name));
     }
 }
