@@ -35,7 +35,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("PlacementSimulationTest#clustersLoseNothing*", "seeds=20"),
             simulation("OutdatedMetadataTest#allPartitions*", "seeds=5"),
             simulation("RepeatedRecoveriesTest", "seeds=10"),
-            simulation("LaggingHandoversTest", "seeds=10"),
+            simulation("LaggingHandoversTest#noStart*", "seeds=10"),
             simulation("LastCopiesTest", "seeds=20"),
             simulation("WrongClocksTest", "seeds=10"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),

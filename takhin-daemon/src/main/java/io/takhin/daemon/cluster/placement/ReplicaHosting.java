@@ -220,10 +220,7 @@ public final class ReplicaHosting {
 
     /** A data group that is still in use leaves the logs that a lagging replica needs to {@link LeftoverRemoval}. */
     private void leave(DataGroupMember member, DataGroupPlacement placement) throws IOException {
-        Predicate<PartitionId> keepsLog = id -> !placement.isRetired()
-                && !placement.isGivenUp()
-                && groups.needsLog(id)
-                && groups.replicas().online(id).isPresent();
+        Predicate<PartitionId> keepsLog = id -> !placement.isRetired() && !placement.isGivenUp() && groups.needsLog(id);
         if (!member.machine().copies().end()) {
             // The next run finds that the copy has ended.
             return;

@@ -33,12 +33,22 @@ class LaggingHandoversTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void noStartFindsDamageOnAnIntactDisk() {
-        Seeds.byDefault(1, 3).forEach(seed -> {
-            loop = new EventLoop(seed, false);
-            cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
-            commands = new Commands(cluster);
-            cluster.run(this::live);
-        });
+        Seeds.byDefault(1, 3).forEach(this::run);
+    }
+
+    /**
+     * A node leaves the next data group while that is still copying the records which the lagging one has not applied.
+     */
+    @Test
+    void keepsALogThatIsOfflineForItsNextDataGroup() {
+        run(359_959_186);
+    }
+
+    private void run(long seed) {
+        loop = new EventLoop(seed, false);
+        cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
+        commands = new Commands(cluster);
+        cluster.run(this::live);
     }
 
     private void live() {
