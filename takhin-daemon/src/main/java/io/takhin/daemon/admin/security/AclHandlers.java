@@ -15,7 +15,8 @@ import java.util.Optional;
 public record AclHandlers(Metadata backend, Optional<IdentityProvider> provider) {
 
     public AclList.Reply list(AclList.Request request, Call call) {
-        return new AclList.Reply(backend.metadata().security().acls());
+        return new AclList.Reply(
+                call.read(backend.refresh(call.left())).security().acls());
     }
 
     public AclAlter.Reply alter(AclAlter.Request request, Call call) {

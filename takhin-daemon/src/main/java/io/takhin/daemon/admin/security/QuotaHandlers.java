@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record QuotaHandlers(Metadata backend) {
 
     public QuotaList.Reply list(QuotaList.Request request, Call call) {
-        return new QuotaList.Reply(backend.metadata().security().quotas().stream()
+        return new QuotaList.Reply(call.read(backend.refresh(call.left())).security().quotas().stream()
                 .map(ClientQuota::view)
                 .toList());
     }

@@ -39,7 +39,7 @@ public final class UserHandlers {
     }
 
     public UserList.Reply list(UserList.Request request, Call call) {
-        var security = backend.metadata().security();
+        var security = call.read(backend.refresh(call.left())).security();
         return new UserList.Reply(security.users().entrySet().stream()
                 .map(user -> new UserList.User(
                         user.getKey(),
