@@ -12,10 +12,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
 /** Plans the change of the access control list, which takes a single request unless it is very large. */
-record AclPlanner(AdminClient client, Duration timeout, Plan plan) {
+record AclPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<String> warn) {
     /** Even with the longest names, these fit into a request. */
     private static final int REQUEST_ACLS_MAX = 1000;
 
@@ -46,10 +47,13 @@ record AclPlanner(AdminClient client, Duration timeout, Plan plan) {
         var changes = new ArrayList<Change>();
         added.forEach(acl -> changes.add(new Change(Action.CREATE, Kind.ACL, acl.text(), "")));
         removed.forEach(acl -> changes.add(new Change(Action.DELETE, Kind.ACL, acl.text(), "")));
-        plan.addAcls(
-                changes,
-                dryRun ->
-                        client.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(added, removed, dryRun), timeout));
+        plan.addAcls(changes, dryRun -> {
+            var reply = client.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(added, removed, dryRun), timeout);
+            // Each step is first run dry, so its warnings precede all changes.
+            if (dryRun) {
+                reply.warnings().forEach(warn);
+            }
+        });
     }
 
     private static List<Acl> without(List<Acl> acls, List<Acl> others) {

@@ -89,7 +89,7 @@ public record ApplyCommand(Clients clients) implements Command {
             new QuotaPlanner(client, timeout, plan).plan(wanted.quotas());
         }
         if (wanted.acls() != null) {
-            new AclPlanner(client, timeout, plan).plan(wanted.acls());
+            new AclPlanner(client, timeout, plan, invocation::warn).plan(wanted.acls());
         }
         return plan;
     }

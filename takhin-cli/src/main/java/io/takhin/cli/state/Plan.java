@@ -37,6 +37,11 @@ final class Plan {
         (change.action() == Action.DELETE ? deletions : steps).add(new Step(List.of(change), run));
     }
 
+    /** Adds a change that may lock the caller out, so it waits with the deletions until its successor exists. */
+    void addLate(Change change, Consumer<Boolean> run) {
+        deletions.add(new Step(List.of(change), run));
+    }
+
     void addAcls(List<Change> changes, Consumer<Boolean> run) {
         acls.add(new Step(changes, run));
     }

@@ -116,7 +116,8 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         int wanted = topic.replicationFactor();
         var lowest = known.lowestReplicationFactor();
         boolean isMet = wanted == known.replicationFactor() || wanted == defined.replicationFactor();
-        if (wanted > 0 && (!isMet || lowest != null)) {
+        boolean differs = lowest != null && (lowest < wanted || wanted != defined.replicationFactor());
+        if (wanted > 0 && (!isMet || differs)) {
             add(
                     Action.ALTER,
                     topic.name(),

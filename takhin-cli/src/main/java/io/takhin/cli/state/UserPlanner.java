@@ -83,11 +83,13 @@ record UserPlanner(AdminClient client, Duration timeout, Path directory, Map<Str
             details.add("superuser: " + yesNo(known.superuser()) + " -> " + yesNo(user.superuser()));
         }
         if (!details.isEmpty()) {
-            add(
-                    Action.ALTER,
-                    user.name(),
-                    String.join(", ", details),
-                    put(user.name(), password, user.superuser(), UserPut.Before.EXISTING));
+            var change = new Change(Action.ALTER, Kind.USER, user.name(), String.join(", ", details));
+            var run = put(user.name(), password, user.superuser(), UserPut.Before.EXISTING);
+            if (known.superuser()) {
+                plan.addLate(change, run);
+            } else {
+                plan.add(change, run);
+            }
         }
     }
 

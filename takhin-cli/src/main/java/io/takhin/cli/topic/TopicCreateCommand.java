@@ -100,7 +100,7 @@ public record TopicCreateCommand(Clients clients) implements Command {
      * now.
      */
     public static Optional<String> unmetFactor(TopicSummary topic, int requested) {
-        if (requested == 0 || requested == topic.replicationFactor()) {
+        if (requested <= 0 || requested == topic.replicationFactor()) {
             return Optional.empty();
         }
         return Optional.of("topic " + topic.name() + " has " + Text.count(topic.replicationFactor(), "replica")

@@ -61,6 +61,15 @@ class BootstrapIT {
             assertEquals(first, run("export"));
             run("wait in-sync");
             assertTrue(run("topic create early -r 2 --if-not-exists").contains("unchanged"));
+
+            // When: the replicas may still be there, but are going to be removed
+            run("topic alter early -r 1");
+
+            // Then
+            assertFails("topic create early -r 2 --if-not-exists", "replication factor 1");
+            var file =
+                    Files.writeString(directory.resolve("state.yaml"), "topics: [{name: early, replicationFactor: 2}]");
+            assertTrue(run("apply --dry-run -f " + file).contains("1 -> 2"));
             assertEquals("1\n2\n3\n", run("node list -o name"));
         }
     }

@@ -249,6 +249,30 @@ class ApplyTest {
     }
 
     @Test
+    void createsTheNextSuperuserBeforeItDemotesThePresentOne() {
+        var cli = new CliRun(cluster())
+                .env("P", "a secret")
+                .in("users: [{name: ops, superuser: false}, {name: shop, superuser: true, passwordVariable: P}]");
+
+        assertEquals(ExitCode.OK, cli.run("apply", "-f", "-"), cli.err());
+        assertTrue(cli.out().startsWith("created user shop") && cli.out().contains("changed user ops"), cli.out());
+    }
+
+    @Test
+    void printsTheWarningsAboutAclsOnce() {
+        var client = new FakeAdminClient()
+                .answer(SecurityMethods.ACL_LIST, new AclList.Reply(List.of()))
+                .answer(
+                        SecurityMethods.ACL_ALTER,
+                        new AclAlter.Reply(List.of(), List.of(), false, List.of("no effect")));
+        var cli = new CliRun(client).in("acls: [{principal: 'User:a,b', operation: read, name: orders}]");
+
+        assertEquals(ExitCode.OK, cli.run("apply", "-f", "-"), cli.err());
+        assertEquals(
+                1, cli.err().lines().filter(line -> line.contains("no effect")).count(), cli.err());
+    }
+
+    @Test
     void refusesPasswordsThatOthersCanRead() throws IOException {
         // Given
         var password = Files.writeString(directory.resolve("open.password"), "secret\n");

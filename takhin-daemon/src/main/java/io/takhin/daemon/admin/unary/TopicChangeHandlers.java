@@ -84,12 +84,15 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         }
         var summary =
                 TopicSummaries.summary(backend, topic, backend.sizesElsewhere().join());
+        int factor = requested.replicationFactor();
         // A topic gets further replicas when its cluster grows, and a script may name either number.
-        if (requested.replicationFactor() > 0
-                && requested.replicationFactor() != topic.replicationFactor()
-                && requested.replicationFactor() != summary.replicationFactor()) {
-            differences.add("replication factor " + summary.replicationFactor() + " (requested "
-                    + requested.replicationFactor() + ")");
+        int grown = Math.max(topic.replicationFactor(), summary.replicationFactor());
+        int present =
+                new PartitionMoves(backend.metadata()).factorBelow(topic, grown).isEmpty()
+                        ? grown
+                        : topic.replicationFactor();
+        if (factor > 0 && factor != topic.replicationFactor() && factor != present) {
+            differences.add("replication factor " + present + " (requested " + factor + ")");
         }
         differences.addAll(configDifferences(requested.configs(), topic.configs()));
         if (!differences.isEmpty()) {

@@ -12,8 +12,6 @@ import io.takhin.daemon.admin.ByDataGroup;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.TopicSummaries;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.DataGroupPlacement;
-import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorLink;
 import io.takhin.daemon.core.metadata.PartitionMoves;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -25,11 +23,9 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Methods topic.list, topic.describe and topic.definitions.
@@ -45,10 +41,15 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
         var image = call.read(backend.refresh(call.left()));
         var elsewhere = backend.sizesElsewhere().join();
         var replicas = new ByDataGroup<>(backend, backend::replicas);
+        var moves = new PartitionMoves(image);
         return new TopicList.Reply(image.topicsByName().stream()
                 .filter(topic -> request.internal() || !TopicNames.isInternal(topic.name()))
-                .map(topic -> TopicSummaries.summary(backend, topic, elsewhere)
-                        .withReplicas(underReplicated(topic, replicas.of(topic)), lowerFactor(image, topic)))
+                .map(topic -> {
+                    var summary = TopicSummaries.summary(backend, topic, elsewhere);
+                    var lowest =
+                            moves.factorBelow(topic, Math.max(topic.replicationFactor(), summary.replicationFactor()));
+                    return summary.withReplicas(underReplicated(topic, replicas.of(topic)), lowest.orElse(null));
+                })
                 .toList());
     }
 
@@ -58,16 +59,6 @@ public record TopicHandlers(Partitions backend, TopicConfigRules rules) {
                         && !all.inSync().equals(all.replicas())
                         && lacksReplicas(reported(topic, number, all)))
                 .count();
-    }
-
-    /** The lowest replication factor of a partition; null unless it is below that of its topic. */
-    private static @Nullable Integer lowerFactor(MetadataImage image, TopicState topic) {
-        return Set.copyOf(topic.groups()).stream()
-                .flatMap(group -> image.control().placed(group).stream())
-                .map(DataGroupPlacement::replicas)
-                .filter(replicas -> replicas < topic.replicationFactor())
-                .min(Integer::compare)
-                .orElse(null);
     }
 
     private static boolean lacksReplicas(PartitionReplicas replicas) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reports where partitions are moving, according to one image of the metadata. Immutable. */
 public final class PartitionMoves {
@@ -31,6 +32,15 @@ public final class PartitionMoves {
     /** The replicas that were requested for a partition whose move has not begun yet. */
     public Optional<ReplicaTarget> requested(PartitionId id) {
         return Optional.ofNullable(requested.get(id));
+    }
+
+    /** The lowest replication factor that a partition of a topic has or is going to get, if it is below a number. */
+    public Optional<Integer> factorBelow(TopicState topic, int replicas) {
+        var placed = Set.copyOf(topic.groups()).stream()
+                .flatMap(group -> image.control().placed(group).stream())
+                .map(DataGroupPlacement::replicas);
+        var waiting = topic.partitions().flatMap(id -> requested(id).stream()).map(ReplicaTarget::replicas);
+        return Stream.concat(placed, waiting).filter(each -> each < replicas).min(Integer::compare);
     }
 
     /**
