@@ -62,11 +62,11 @@ public record ApplyCommand(Clients clients) implements Command {
             var changes =
                     steps.stream().flatMap(step -> step.changes().stream()).toList();
             if (invocation.get(DRY_RUN)) {
-                invocation.print(ApplyResult.VIEW, new ApplyResult(true, changes, plan.unlisted()));
+                invocation.print(ApplyResult.VIEW, plan.result(true, changes));
                 return;
             }
             confirmDeletions(invocation, changes);
-            run(invocation, steps, plan.unlisted());
+            run(invocation, steps, plan);
         }
     }
 
@@ -104,7 +104,7 @@ public record ApplyCommand(Clients clients) implements Command {
         }
     }
 
-    private static void run(Invocation invocation, List<Plan.Step> steps, List<String> unlisted) throws IOException {
+    private static void run(Invocation invocation, List<Plan.Step> steps, Plan plan) throws IOException {
         var done = new ArrayList<Change>();
         try {
             for (var step : steps) {
@@ -115,10 +115,10 @@ public record ApplyCommand(Clients clients) implements Command {
             if (done.isEmpty()) {
                 throw e;
             }
-            invocation.print(ApplyResult.VIEW, new ApplyResult(false, done, unlisted));
+            invocation.print(ApplyResult.VIEW, plan.result(false, done));
             int total = steps.stream().mapToInt(step -> step.changes().size()).sum();
             throw Failures.afterChanges(done.size(), total, e);
         }
-        invocation.print(ApplyResult.VIEW, new ApplyResult(false, done, unlisted));
+        invocation.print(ApplyResult.VIEW, plan.result(false, done));
     }
 }

@@ -6,6 +6,7 @@ import io.takhin.cli.output.View;
 import io.takhin.common.json.Doc;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 @Doc("The result of apply.")
 public record ApplyResult(
@@ -13,7 +14,10 @@ public record ApplyResult(
         @Doc("The changes, in order.") List<Change> changes,
 
         @Doc("Resources and configs that are not in the file; --prune removes them.")
-        List<String> unlisted) {
+        List<String> unlisted,
+
+        @Doc("Differences from the file that apply does not change; absent if there are none.") @Nullable
+        List<String> differences) {
 
     /** Kinds of changes. */
     public enum Action {
@@ -71,9 +75,15 @@ public record ApplyResult(
             (result, _) -> {
                 var blocks = new ArrayList<Block>();
                 if (result.changes.isEmpty()) {
-                    blocks.add(new Block.Line("unchanged: the cluster already has this state"));
+                    blocks.add(new Block.Line(
+                            result.differences == null
+                                    ? "unchanged: the cluster already has this state"
+                                    : "unchanged"));
                 }
                 result.changes.forEach(change -> blocks.add(new Block.Line(change.line(result.dryRun))));
+                if (result.differences != null) {
+                    result.differences.forEach(each -> blocks.add(new Block.Line("differs from the file: " + each)));
+                }
                 result.unlisted.forEach(thing -> blocks.add(new Block.Line("not in the file: " + thing)));
                 return blocks;
             });

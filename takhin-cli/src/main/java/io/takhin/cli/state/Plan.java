@@ -22,6 +22,7 @@ final class Plan {
     private final List<Step> deletions = new ArrayList<>();
     private final List<Step> acls = new ArrayList<>();
     private final List<String> unlisted = new ArrayList<>();
+    private final List<String> differences = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
 
     Plan(boolean prune) {
@@ -56,9 +57,14 @@ final class Plan {
         conflicts.add(problem);
     }
 
-    /** The resources that are not in the file and are kept; empty with {@code --prune}. */
-    List<String> unlisted() {
-        return unlisted;
+    /** Notes a difference that stays, and does not prevent the other steps. */
+    void differs(String difference) {
+        differences.add(difference);
+    }
+
+    /** The result after these changes. */
+    ApplyResult result(boolean dryRun, List<Change> changes) {
+        return new ApplyResult(dryRun, changes, unlisted, differences.isEmpty() ? null : differences);
     }
 
     /**

@@ -20,6 +20,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.TopicNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +39,16 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         var existing = client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(true), timeout).topics().stream()
                 .collect(Collectors.toMap(TopicSummary::name, Function.identity(), (a, b) -> a, TreeMap::new));
         var named = new LinkedHashMap<String, ClusterState.Topic>();
+        var byCollisionKey = new HashMap<String, String>();
         for (var topic : wanted) {
             if (named.put(topic.name(), topic) != null) {
                 throw TakhinException.of(ErrorCode.USAGE, "topic " + topic.name() + " is in the file twice");
+            }
+            var other = byCollisionKey.put(TopicNames.collisionKey(topic.name()), topic.name());
+            if (other != null) {
+                throw TakhinException.of(
+                        ErrorCode.USAGE,
+                        "topics " + other + " and " + topic.name() + " collide: '.' and '_' count as equal");
             }
         }
         var configured = named.values().stream()
@@ -127,7 +135,7 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                             new TopicAlter.Request(topic.name(), Map.of(), List.of(), dryRun, wanted),
                             timeout));
         } else {
-            TopicCreateCommand.unmetFactor(known, wanted).ifPresent(warn);
+            TopicCreateCommand.unmetFactor(known, wanted).ifPresent(plan::differs);
         }
     }
 

@@ -57,6 +57,7 @@ class ApplyTest {
             delimiter = '|',
             value = {
                 "topics: [{name: a, partition: 1}]|2|$.topics[0]: unknown member \"partition\"",
+                "topics: [{name: a.b}, {name: a_b}]|2|topics a.b and a_b collide",
                 "topics: [{name: a, partitions: many}]|2|$.topics[0].partitions: expected a whole number",
                 "topics: [{name: a}, {name: a}]|2|topic a is in the file twice",
                 "topics: [{name: a, partitions: 010}]|2|write 010 without leading zeros",
@@ -142,7 +143,8 @@ class ApplyTest {
         assertEquals(
                 changes,
                 client.requests().contains(new TopicAlter.Request("orders", Map.of(), List.of(), false, inFile)));
-        assertEquals(inFile == 1, cli.err().contains("has 3 replicas, not 1"), cli.err());
+        assertEquals(inFile == 1, cli.out().contains("differs from the file: topic orders has 3 replicas, not 1"));
+        assertEquals(inFile == 3, cli.out().contains("already has this state"), cli.out());
     }
 
     @ParameterizedTest
