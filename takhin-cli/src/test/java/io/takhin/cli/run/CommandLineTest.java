@@ -338,6 +338,8 @@ class CommandLineTest {
         "operator raft remove-peer -id 4, remove-server",
         "redpanda admin brokers decommission 4, remove-server",
         "redpanda admin brokers recommission 4, node undrain",
+        "kafka-storage.sh format, init",
+        "acl bootstrap, security enable",
         "move-leader 2, leader transfer",
         "server drain 2, node drain",
         "status, health",
