@@ -2,6 +2,7 @@ package io.takhin.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
@@ -10,10 +11,13 @@ import io.takhin.cli.fake.Daemons;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +112,26 @@ class BootstrapIT {
             assertFails("add-learner 2 " + daemons.admin(1), "is an admin port");
             assertFails("mirror check --from " + daemons.raft(1), "is a Raft port");
             assertFails("mirror check --from " + daemons.admin(1), "is an admin port");
+        }
+    }
+
+    @Test
+    void aNewClusterIsUnhealthyWhileMembersOfASecuredOneConnect() throws IOException {
+        try (daemons) {
+            // Given
+            daemons.startVoters(directory, 1);
+            run("health");
+
+            // When
+            var raft = URI.create("//" + daemons.raft(1));
+            try (var member = (SSLSocket) SSLSocketFactory.getDefault().createSocket(raft.getHost(), raft.getPort())) {
+                assertThrows(IOException.class, member::startHandshake);
+            }
+
+            // Then
+            var cli = daemons.cli(1).withRealTimeouts();
+            assertNotEquals(ExitCode.OK, cli.run("health"));
+            assertTrue(cli.out().contains("member of a secured cluster"), cli.out());
         }
     }
 

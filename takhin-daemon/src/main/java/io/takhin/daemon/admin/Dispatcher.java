@@ -118,10 +118,7 @@ final class Dispatcher implements HttpHandler {
             // Browsers can't send a join token, so the name of the host does not matter.
             handle(exchange, _ -> {});
         } else {
-            refuse(
-                    exchange,
-                    ErrorCode.UNAUTHORIZED.httpStatus(),
-                    "without a certificate, only " + SecurityMethods.JOIN.path() + " is served here");
+            refuse(exchange, ErrorCode.UNAUTHORIZED.httpStatus(), "that is a Raft port; commands need the admin port");
         }
     }
 

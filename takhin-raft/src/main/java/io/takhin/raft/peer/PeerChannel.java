@@ -44,6 +44,9 @@ final class PeerChannel implements AutoCloseable {
      */
     static final long PREFACE = 0x7461_6B68_696E_0008L;
 
+    /** The first two bytes from a TLS client (RFC 8446 §5.1). */
+    private static final int TLS_HANDSHAKE = 0x1603;
+
     /** Maximum size of a frame: twice that of an append request, and that of the largest answer. */
     @Limit(of = "Message between nodes", value = "the connection is closed")
     static final int FRAME_BYTES_MAX = 16 << 20;
@@ -191,6 +194,10 @@ final class PeerChannel implements AutoCloseable {
             accepted.waitingSinceNanos = PeerTimer.now();
             long preface = ByteBuffer.wrap(accepted.read(Long.BYTES)).getLong();
 
+            if (preface >>> (Long.SIZE - Short.SIZE) == TLS_HANDSHAKE) {
+                watch.gate().refusedTls();
+                throw new PeerProtocolException("a connection with TLS, but this node has no certificate");
+            }
             if (preface != PREFACE) {
                 accepted.write(() -> accepted.out.write(PortKind.raftAnswer(preface)));
                 throw new PeerProtocolException(mismatch(preface));

@@ -23,6 +23,9 @@ public interface PeerGate {
      */
     default void newcomer(SSLSocket connection) throws IOException {}
 
+    /** Reports a connection with TLS, which this node has closed because it has no certificate. */
+    default void refusedTls() {}
+
     /** The current address of a peer, which may have moved since the membership was stored. */
     default String addressOf(RaftMember peer) {
         return peer.address();

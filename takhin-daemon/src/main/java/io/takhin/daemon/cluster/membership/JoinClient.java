@@ -157,15 +157,16 @@ public record JoinClient(
     }
 
     private static void requireRaftPort(NodeAddress node, @Nullable Throwable cause) {
-        if (cause instanceof EOFException
-                || cause instanceof PeerProtocolException
-                || cause instanceof SSLException
-                || (cause != null && cause.getClass() == SocketException.class)) {
+        if (isClosed(cause) || cause instanceof PeerProtocolException || cause instanceof SSLException) {
             PortKind.RAFT.mismatch(node.raft()).ifPresent(kind -> {
                 throw TakhinException.of(ErrorCode.REFUSED, node.raft() + " is " + kind + ", not a Raft port")
                         .withHint("use the address that node " + node.id() + " got with --raft or raft.listen");
             });
         }
+    }
+
+    private static boolean isClosed(@Nullable Throwable cause) {
+        return cause instanceof EOFException || (cause != null && cause.getClass() == SocketException.class);
     }
 
     private static TakhinException unreachable(NodeAddress node, Exception e) {
@@ -185,9 +186,15 @@ public record JoinClient(
         }
         return new TakhinException(
                 AdminError.of(ErrorCode.DEADLINE, "node " + node.id() + " does not answer at " + node.raft() + reason)
-                        .withHint("that must be its Raft port, not its Kafka or admin port; if it does not run,"
-                                + " start it there, with an empty directory and no initial voters: takhin serve --id "
-                                + node.id() + " --raft " + node.raft() + " --kafka HOST:PORT"),
+                        .withHint(
+                                isClosed(cause)
+                                        ? "something there closes the connection, and the node's log may say why; a"
+                                                + " member of a secured cluster does that to one without TLS, so keep"
+                                                + " its directory"
+                                        : "that must be its Raft port, not its Kafka or admin port; if it does not"
+                                                + " run, start it there, with an empty directory and no initial voters:"
+                                                + " takhin serve --id "
+                                                + node.id() + " --raft " + node.raft() + " --kafka HOST:PORT"),
                 e);
     }
 

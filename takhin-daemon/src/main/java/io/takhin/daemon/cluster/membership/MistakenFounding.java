@@ -45,6 +45,19 @@ final class MistakenFounding {
         return text;
     }
 
+    /**
+     * The problem to report after a connection with TLS, or empty. Anybody can make one, so it does not stop the node.
+     */
+    String checkTlsCaller() {
+        return alone
+                ? "node " + identity.nodeId()
+                        + " has founded a new cluster without TLS, but gets connections with TLS at its Raft address;"
+                        + " if it was a member of a secured cluster, stop it: what clients write here does not reach"
+                        + " that cluster. To rejoin, start it with an empty directory and --join-file, without init or"
+                        + " initial voters"
+                : "";
+    }
+
     private synchronized void stop(RemovedMark mark, IOException reason) {
         if (!RemovedMark.isIn(directory)) {
             try {

@@ -327,6 +327,11 @@ public final class PeerRegistry implements PeerGate {
                 + ": " + reason);
     }
 
+    @Override
+    public void refusedTls() {
+        noted(founding.checkTlsCaller());
+    }
+
     private String noted(String problem) {
         // A node that is starting is refused only for a moment.
         boolean lasts = !problem.isEmpty() && !problem.contains(MemberProcesses.STARTING);
