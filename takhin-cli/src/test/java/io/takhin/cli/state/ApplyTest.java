@@ -124,7 +124,7 @@ class ApplyTest {
     @CsvSource({"1, false", "3, false", "2, true", "5, true"})
     void changesTheReplicationFactorUnlessATopicHasItOrWasCreatedWithIt(int inFile, boolean changes) {
         // Given: created with one replica, in a cluster that has grown to three nodes
-        var client = cluster()
+        var client = new FakeAdminClient()
                 .answer(
                         AdminMethods.TOPIC_LIST,
                         new TopicList.Reply(List.of(new TopicSummary("orders", "id", 1, 3, 0))))
@@ -172,7 +172,7 @@ class ApplyTest {
     void restoresTheReplicationFactorOfPartitionsFromTheOutputOfTopicList() {
         // Given: a reassignment has left a partition with one replica, and a node is down
         var listed = new TopicSummary("orders", "id", 2, 3, 0).withReplicas(1, 1);
-        var client = cluster()
+        var client = new FakeAdminClient()
                 .answer(AdminMethods.TOPIC_LIST, new TopicList.Reply(List.of(listed)))
                 .answer(
                         AdminMethods.TOPIC_DEFINITIONS,
@@ -258,6 +258,36 @@ class ApplyTest {
 
         assertEquals(ExitCode.OK, cli.run("apply", "-f", "-"), cli.err());
         assertTrue(cli.out().startsWith("created user shop") && cli.out().contains("changed user ops"), cli.out());
+    }
+
+    @Test
+    void claimsTheStateOnlyIfTheFirstPartitionHasTheFactorAndNoneHasLess() {
+        int claims = 0;
+        for (int each = 0; each < 81; each++) {
+            // Given: each combination of four factors from 1 to 3
+            int wanted = 1 + each % 3;
+            int defined = 1 + each / 3 % 3;
+            int first = 1 + each / 9 % 3;
+            int lowest = 1 + each / 27;
+            var listed = new TopicSummary("orders", "id", 2, first, 0)
+                    .withReplicas(0, lowest < Math.max(defined, first) ? (Integer) lowest : null);
+            var definition = new TopicDefinition("orders", "id", 2, defined, 0, new TreeMap<>(), null, null);
+            var client = new FakeAdminClient()
+                    .answer(AdminMethods.TOPIC_LIST, new TopicList.Reply(List.of(listed)))
+                    .answer(AdminMethods.TOPIC_DEFINITIONS, new TopicDefinitions.Reply(List.of(definition)))
+                    .answer(AdminMethods.TOPIC_ALTER, new TopicAlter.Reply(Change.CHANGED, false, "orders", List.of()));
+            var cli = new CliRun(client).in("topics: [{name: orders, replicationFactor: " + wanted + "}]");
+
+            // When
+            assertEquals(ExitCode.OK, cli.run("apply", "-f", "-"), cli.err());
+
+            // Then
+            if (cli.out().contains("already has this state")) {
+                claims++;
+                assertTrue(first == wanted && lowest >= wanted, wanted + " for " + listed + " and " + definition);
+            }
+        }
+        assertTrue(claims > 0);
     }
 
     @Test
