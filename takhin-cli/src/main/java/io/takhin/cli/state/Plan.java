@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The steps from the cluster's state to the desired one. Deletions come after everything else, and the access control
- * list comes last, because it may revoke permissions that the other steps need. Used once, by one thread.
+ * The steps from the cluster's state to the desired one. Deletions and changes of superusers come after everything
+ * else, and the access control list comes last, because it may revoke permissions that the other steps need. Used once,
+ * by one thread.
  */
 final class Plan {
 

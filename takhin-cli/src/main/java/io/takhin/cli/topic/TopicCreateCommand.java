@@ -57,7 +57,8 @@ public record TopicCreateCommand(Clients clients) implements Command {
                 .details("Returns when every partition has a leader, so producers can start immediately.")
                 .details("--if-not-exists compares the settings that the command names: for an equal"
                         + " topic it prints \"unchanged\" and exits 0; otherwise it prints the differences and"
-                        + " exits 4.")
+                        + " exits 4. If the topic was created with that replication factor but has another number of"
+                        + " replicas now, it exits 0 with a warning.")
                 .arguments(TOPICS)
                 .options(PARTITIONS, REPLICATION, CONFIG, IF_NOT_EXISTS, DryRun.OPTION)
                 .exits(ExitCode.CONFLICT, ExitCode.NO_LEADER, ExitCode.PARTIAL)
