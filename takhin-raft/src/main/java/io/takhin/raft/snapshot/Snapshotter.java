@@ -178,6 +178,12 @@ public final class Snapshotter {
                     } else {
                         writeNow(at, captured);
                     }
+                } catch (OutdatedCaptureException e) {
+                    problem = String.valueOf(e.getMessage());
+                    LOG.atInfo()
+                            .addKeyValue("group", group)
+                            .addKeyValue("reason", problem)
+                            .log("A snapshot is postponed");
                 } catch (IOException | RuntimeException e) {
                     problem = String.valueOf(e.getMessage());
                     LOG.atError().addKeyValue("group", group).setCause(e).log("A snapshot can't be written");

@@ -19,6 +19,7 @@ import io.takhin.daemon.core.replica.LevelMark;
 import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ReplicaLog;
+import io.takhin.raft.snapshot.OutdatedCaptureException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -315,7 +316,7 @@ public final class DataGroup implements ClusterMachine {
                                 .toList())
                         .forEach(replicas.offline()::fail);
                 if (replicas.offline().failures() != failures) {
-                    throw new IOException("a partition went offline in the meantime");
+                    throw new OutdatedCaptureException("a partition went offline in the meantime");
                 }
             }
 

@@ -46,12 +46,11 @@ final class LogEffects {
     /**
      * Restores a log to the state of a snapshot, or to that in which another data group has handed it over.
      *
-     * @throws IOException if the log ends before that state
+     * @throws LaggingLogException if the log ends before that state
      */
     static void restore(ReplicaLog log, PartitionState state) throws IOException {
         if (log.endOffset() < state.endOffset()) {
-            throw new IOException("its records from offset " + log.endOffset() + " to " + state.endOffset()
-                    + " are not on this node yet");
+            throw new LaggingLogException(log.endOffset(), state.endOffset());
         }
         log.revertTo(state.endOffset());
         log.trimTo(state.startOffset());

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The partition logs of this node that have failed, and why. They are not used until {@link ReplicaRecovery} has
@@ -44,10 +45,11 @@ public final class OfflineReplicas {
             failures.incrementAndGet();
         }
         if (!failed.equals(before)) {
-            LOG.atError()
+            boolean lags = cause instanceof LaggingLogException;
+            LOG.atLevel(lags ? Level.WARN : Level.ERROR)
                     .addKeyValue("partition", partition)
                     .addKeyValue("reason", failed.reason())
-                    .setCause(cause instanceof DamagedLogException ? null : cause)
+                    .setCause(lags || cause instanceof DamagedLogException ? null : cause)
                     .log("The partition's replica on this node is offline; recovery is retried every few seconds");
             changed.accept(partition);
         }

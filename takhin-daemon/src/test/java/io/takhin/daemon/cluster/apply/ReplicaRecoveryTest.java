@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.Expirations;
+import io.takhin.daemon.CapturedLog;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -40,6 +42,7 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
+import io.takhin.raft.snapshot.OutdatedCaptureException;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +63,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +81,9 @@ class ReplicaRecoveryTest {
 
     @TempDir
     Path directory;
+
+    @RegisterExtension
+    final CapturedLog logged = new CapturedLog(OfflineReplicas.class.getName());
 
     private final RecordedFaults faults = new RecordedFaults();
     private final List<Node> nodes = new ArrayList<>();
@@ -274,7 +281,7 @@ class ReplicaRecoveryTest {
         node.group.recover(node);
 
         // Then
-        assertThrows(IOException.class, before::flush);
+        assertThrows(OutdatedCaptureException.class, before::flush);
         assertDoesNotThrow(after::flush);
     }
 
@@ -577,6 +584,24 @@ class ReplicaRecoveryTest {
         // Then
         assertEquals(range(0, 21), offsets(node));
         assertEquals(List.of(), faults.repaired());
+    }
+
+    @Test
+    void lagBehindAHandoverIsAnErrorOnlyIfNoOtherNodeHasTheRecords() throws IOException {
+        // Given
+        var node = new Node("a", 1, Optional.empty());
+        var states = DataSnapshot.partitions(filled("b", TOPIC).group.image(), List.of(BROKEN))
+                .getFirst()
+                .partitions();
+        var topic = new HandoverStep(0, 1, List.of(BROKEN), 1000).handedOver(TOPIC, 0);
+
+        // When
+        node.apply(DataGroup.toBytes(new DataCommand.Adopt(List.of(new DataSnapshot.Topic(topic, 8, states)))));
+
+        // Then
+        assertEquals(Level.WARN, logged.events().getLast().getLevel());
+        node.group.recover(node);
+        assertEquals(Level.ERROR, logged.events().getLast().getLevel());
     }
 
     @Test
