@@ -66,6 +66,9 @@ public final class FakeBackend implements Backend {
     /** Whether two of three voters are unreachable. */
     volatile boolean quorumLost;
 
+    /** Whether no majority confirms that the metadata is current. */
+    volatile boolean unconfirmed;
+
     /** The nodes that have stopped answering. */
     volatile Set<Integer> silent = Set.of();
 
@@ -261,7 +264,8 @@ public final class FakeBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<MetadataImage>> refresh(Duration timeout) {
-        return CompletableFuture.completedFuture(Outcome.done(image));
+        return CompletableFuture.completedFuture(
+                unconfirmed ? Outcome.reject(Reason.NOT_READY, "no majority") : Outcome.done(image));
     }
 
     @Override

@@ -67,7 +67,8 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
 
     public TokenList.Reply list(TokenList.Request request, Call call) {
         long now = security.clock().millis();
-        return new TokenList.Reply(backend.metadata().security().tokens().entrySet().stream()
+        var tokens = call.read(backend.refresh(call.left())).security().tokens();
+        return new TokenList.Reply(tokens.entrySet().stream()
                 .filter(token -> token.getValue().expiresAtMs() > now)
                 .map(token -> new TokenList.Token(
                         token.getKey(),
