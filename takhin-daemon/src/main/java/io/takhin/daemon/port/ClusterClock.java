@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,9 @@ public final class ClusterClock extends Clock {
      *
      * @param timeMs in ms since the epoch; it advances with this node's monotonic clock
      * @param mayBeEarlier whether it also replaces a later local time
+     * @param voters the number of voters of which it was a majority
      */
-    public record Majority(LongSupplier timeMs, boolean mayBeEarlier) {}
+    public record Majority(LongSupplier timeMs, boolean mayBeEarlier, int voters) {}
 
     /** A clock that follows no majority yet. */
     public ClusterClock(InstantSource local) {
@@ -41,6 +43,11 @@ public final class ClusterClock extends Clock {
     /** This node's own wall clock. */
     public InstantSource local() {
         return local;
+    }
+
+    /** The majority that this clock follows. It outlasts the restart for a recovery, but not the process. */
+    public Optional<Majority> majority() {
+        return Optional.ofNullable(majority);
     }
 
     /** Sets the time of the majority; null if there are no other voters. */

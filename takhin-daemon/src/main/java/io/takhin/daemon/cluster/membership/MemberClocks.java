@@ -6,6 +6,7 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
 import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.NodeTime;
+import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +15,8 @@ import java.util.stream.LongStream;
 
 /**
  * Compares this node's wall clock with those of the metadata group's voters, and sets its {@link ClusterClock}, so that
- * wrong clocks of a minority can't make records expire. Thread-safe.
+ * wrong clocks of a minority can't make records expire. Fewer voters never overrule the time of more, so that also
+ * holds if only that minority remains. Thread-safe.
  */
 public final class MemberClocks {
 
@@ -32,6 +34,9 @@ public final class MemberClocks {
     /** The last time that a majority agreed on, less the monotonic clock. */
     private OptionalLong offsetMs = OptionalLong.empty();
 
+    /** The number of voters at that time. */
+    private int agreedVoters;
+
     /** When the wall clock was last seen not to be ahead, by the monotonic clock. */
     private long notAheadMs;
 
@@ -42,29 +47,40 @@ public final class MemberClocks {
         this.clock = clock;
         this.time = time;
         this.notAheadMs = monotonicMs() - AHEAD_FOR_MS;
+        clock.majority().ifPresent(earlier -> {
+            offsetMs = OptionalLong.of(earlier.timeMs().getAsLong() - monotonicMs());
+            agreedVoters = earlier.voters();
+        });
     }
 
     /** Follows the clocks of a majority if they agree, and otherwise the last ones that did. */
     public void update() {
-        boolean alone = group.voters().stream().allMatch(voter -> voter.id() == group.nodeId());
-        var clocksMs = sortedClocksMs();
-        long timeMs = reachedByMajorityMs(clocksMs);
+        var voters = group.voters();
+        var clocksMs = sortedClocksMs(voters);
+        long timeMs = reachedByMajorityMs(voters, clocksMs);
         long agreeing =
                 clocksMs.length - skewsMs(timeMs, Arrays.stream(clocksMs)).count();
         boolean differs = skewsMs(clock.local().millis(), Arrays.stream(clocksMs))
                 .findAny()
                 .isPresent();
-        follow(alone, differs, agreeing >= quorum() ? OptionalLong.of(timeMs) : OptionalLong.empty());
+        follow(voters, differs, agreeing >= quorum(voters) ? OptionalLong.of(timeMs) : OptionalLong.empty());
     }
 
-    private synchronized void follow(boolean alone, boolean differs, OptionalLong majorityMs) {
-        if (alone) {
+    private synchronized void follow(List<RaftMember> voters, boolean differs, OptionalLong majorityMs) {
+        long nowMs = monotonicMs();
+        majorityMs.ifPresent(timeMs -> {
+            if (voters.size() >= agreedVoters
+                    || skewsMs(timeMs, majorityMs().stream()).findAny().isEmpty()) {
+                offsetMs = OptionalLong.of(timeMs - nowMs);
+                agreedVoters = voters.size();
+            }
+        });
+        if (agreedVoters <= 1 && voters.stream().allMatch(voter -> voter.id() == group.nodeId())) {
             offsetMs = OptionalLong.empty();
             clock.follow(null);
             return;
         }
-        long nowMs = monotonicMs();
-        majorityMs.ifPresent(timeMs -> offsetMs = OptionalLong.of(timeMs - nowMs));
+
         if (offsetMs.isEmpty() && differs) {
             clock.dispute();
         }
@@ -72,7 +88,8 @@ public final class MemberClocks {
             if (clock.local().millis() - (nowMs + offset) <= SKEW_MS_MAX) {
                 notAheadMs = nowMs;
             }
-            clock.follow(new ClusterClock.Majority(() -> monotonicMs() + offset, nowMs - notAheadMs >= AHEAD_FOR_MS));
+            clock.follow(new ClusterClock.Majority(
+                    () -> monotonicMs() + offset, nowMs - notAheadMs >= AHEAD_FOR_MS, agreedVoters));
         });
     }
 
@@ -81,18 +98,20 @@ public final class MemberClocks {
      * while no majority answers, so that nothing expires.
      */
     public long agreedMs() {
-        return Math.min(clock.millis(), reachedByMajorityMs(sortedClocksMs()));
+        var voters = group.voters();
+        return Math.min(clock.millis(), reachedByMajorityMs(voters, sortedClocksMs(voters)));
     }
 
-    private long reachedByMajorityMs(long[] sortedMs) {
-        int index = sortedMs.length - quorum();
+    private static long reachedByMajorityMs(List<RaftMember> voters, long[] sortedMs) {
+        int index = sortedMs.length - quorum(voters);
         return index < 0 ? 0 : sortedMs[index];
     }
 
     /** A problem if this node's clock differs from that of the majority, or from any other if none has agreed yet. */
     public List<Health.Reason> problems() {
+        var voters = group.voters();
         var majorityMs = majorityMs();
-        var others = majorityMs.isPresent() ? majorityMs.stream() : Arrays.stream(sortedClocksMs());
+        var others = majorityMs.isPresent() ? majorityMs.stream() : Arrays.stream(sortedClocksMs(voters));
         return skewsMs(clock.local().millis(), others)
                 .limit(1)
                 .mapToObj(skewMs -> Problem.CLOCK_SKEW.reason(
@@ -100,9 +119,15 @@ public final class MemberClocks {
                                 .formatted(
                                         Math.round(Math.abs(skewMs) / 60_000.0),
                                         skewMs > 0 ? "ahead of" : "behind",
-                                        majorityMs.isPresent() ? "the majority" : "another node"),
+                                        majorityMs.isPresent() ? majorityName(voters) : "another node"),
                         List.of()))
                 .toList();
+    }
+
+    private synchronized String majorityName(List<RaftMember> voters) {
+        return voters.size() < agreedVoters
+                ? "the earlier voters; correct it before this node restarts, or records can expire early"
+                : "the majority";
     }
 
     private synchronized OptionalLong majorityMs() {
@@ -114,8 +139,8 @@ public final class MemberClocks {
         return othersMs.map(otherMs -> oneMs - otherMs).filter(skewMs -> Math.abs(skewMs) > SKEW_MS_MAX);
     }
 
-    private long[] sortedClocksMs() {
-        return group.voters().stream()
+    private long[] sortedClocksMs(List<RaftMember> voters) {
+        return voters.stream()
                 .map(voter -> voter.id() == group.nodeId()
                         ? OptionalLong.of(clock.local().millis())
                         : monitor.clockMs(voter.id()))
@@ -124,8 +149,8 @@ public final class MemberClocks {
                 .toArray();
     }
 
-    private int quorum() {
-        return group.voters().size() / 2 + 1;
+    private static int quorum(List<RaftMember> voters) {
+        return voters.size() / 2 + 1;
     }
 
     private long monotonicMs() {

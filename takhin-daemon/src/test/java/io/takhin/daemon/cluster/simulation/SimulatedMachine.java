@@ -194,6 +194,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
             loop.note("node " + id() + " starts");
             var started = new SimulatedProcess(loop, "node " + id());
             process = started;
+            clock = new ClusterClock(() -> cluster.clock().instant().plus(skew));
             powered = true;
             mount = disk.new Mount(() -> started.pass(loop.between(0, 5)));
             started.start(this::run);
@@ -239,7 +240,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     }
 
     private RaftPorts ports() {
-        clock = new ClusterClock(() -> cluster.clock().instant().plus(skew));
+
         return new RaftPorts(
                 new HeapMetadataStore(),
                 new SimulatedLogs(mount),
@@ -404,8 +405,11 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     public void restart() {
         cluster.count("restarts for a recovery");
         process.schedule(loop.between(0, 500), () -> {
+            // A real node keeps its process.
+            var kept = clock;
             kill();
             start();
+            clock = kept;
         });
     }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,10 +30,29 @@ class WrongClocksTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void nodesUseTheTimeOfTheMajority(@TempDir Path directory) {
+        forEachSeed(directory, this::live);
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void aMinorityKeepsThatTimeWhenTheOthersHaveLeft(@TempDir Path directory) {
+        forEachSeed(
+                directory.resolve("removed"),
+                () -> shrink((commands, leaving) -> leaving.forEach(machine -> commands.removeServer(machine.id()))));
+        forEachSeed(
+                directory.resolve("lost"),
+                () -> shrink((commands, leaving) -> {
+                    leaving.forEach(SimulatedMachine::destroy);
+                    cluster.outside().pass(Duration.ofSeconds(10));
+                    commands.recover(loop.any(cluster.machines(machine -> !machine.isGone())), () -> false);
+                }));
+    }
+
+    private void forEachSeed(Path directory, Runnable history) {
         Seeds.byDefault(1, 3).forEach(seed -> {
             loop = new EventLoop(seed, false);
             cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
-            cluster.run(this::live);
+            cluster.run(history);
         });
     }
 
@@ -70,6 +90,32 @@ class WrongClocksTest {
                     () -> "a node refuses to stamp records");
             cluster.members().forEach(machine -> checkHealth(machine, days == 0 ? List.of() : minority));
         }
+    }
+
+    private void shrink(BiConsumer<Commands, List<SimulatedMachine>> removal) {
+        // Given
+        int nodes = loop.any(List.of(3, 5));
+        cluster.form(Collections.nCopies(nodes, ""));
+        var minority = cluster.machines(machine -> machine.id() <= nodes / 2);
+        var skew = Duration.ofDays(loop.any(List.of(-30, 30)));
+        minority.forEach(machine -> machine.skew(skew));
+        jumpedMs = loop.nowMs();
+        cluster.outside().pass(Duration.ofSeconds(10));
+        cluster.outside().every(Duration.ofMillis(20), () -> minority.forEach(this::checkTime));
+
+        // When
+        var commands = new Commands(cluster);
+        var leaving = cluster.machines(machine -> !minority.contains(machine));
+        commands.avoid(leaving);
+        removal.accept(commands, leaving);
+        cluster.outside().pass(Duration.ofSeconds(20));
+
+        // Then
+        loop.check(cluster.members().equals(minority), () -> "the others have not left: " + commands.errors());
+        minority.forEach(machine -> checkHealth(machine, minority));
+        minority.forEach(machine -> machine.skew(Duration.ZERO));
+        cluster.outside().pass(Duration.ofSeconds(10));
+        minority.forEach(machine -> checkHealth(machine, List.of()));
     }
 
     private void checkTime(SimulatedMachine machine) {
