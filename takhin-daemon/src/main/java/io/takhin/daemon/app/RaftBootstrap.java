@@ -166,12 +166,22 @@ final class RaftBootstrap implements AutoCloseable {
         var options = options(data);
         var verdict = options.initialVoters().isEmpty()
                 ? FirstVoterAdmission.Verdict.REFUSED
-                : FirstVoterAdmission.await(options, port(options), closed, waitsFor);
+                : FirstVoterAdmission.await(
+                        options, port(options), closed, text -> waitsFor.accept(text + ignoredVoters(options)));
         return switch (verdict) {
             case GRANTED -> true;
             case CLOSED -> false;
             case REFUSED -> awaitJoin(options, closed, waitsFor);
         };
+    }
+
+    /** A remark if the operator has changed the initial voters. Others may have admitted the node with the old ones. */
+    private String ignoredVoters(RaftOptions options) {
+        var configured = settings.voters();
+        return configured.isEmpty() || configured.equals(options.initialVoters())
+                ? ""
+                : "; raft.initialVoters has changed, but the list of the first start applies. If the cluster has never"
+                        + " run, stop all initial voters, and run for each: takhin node reset --force --data-dir DIR";
     }
 
     /**

@@ -83,6 +83,26 @@ class WipedVoterIT {
     }
 
     @Test
+    void aClusterFormsAsAdvisedAfterItsInitialVotersWereCorrected() throws Exception {
+        try (var cluster = new ClusterProcesses(directory, 3)) {
+            // Given
+            cluster.startAgain(1, 1, 3);
+            cluster.await("node 1 waits", () -> reasons(cluster, 1).contains("no answer yet from 3"));
+            assertFalse(reasons(cluster, 1).contains("node reset"));
+            cluster.kill(1);
+
+            // When
+            cluster.startAgain(1, 1, 2);
+
+            // Then
+            cluster.await("the advice", () -> reasons(cluster, 1).contains("takhin node reset --force"));
+            cluster.kill(1);
+            var _ = DirectoryReset.reset(cluster.data(1), true, false);
+            cluster.startVoters(1, 2);
+        }
+    }
+
+    @Test
     void aLeaderWhoseRaftFilesAreDeletedExitsAndIsRepairedAtItsStart() throws Exception {
         try (var cluster = new ClusterProcesses(directory, 3)) {
             // Given
