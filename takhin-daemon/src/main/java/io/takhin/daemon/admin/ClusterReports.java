@@ -21,6 +21,7 @@ import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.daemon.port.Partitions;
+import io.takhin.daemon.port.log.PartitionReplicas;
 import io.takhin.daemon.port.log.PartitionStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -311,7 +312,8 @@ public record ClusterReports(
         private void add(TopicState topic, int number, PartitionStatus status) {
             // A replica names its last leader until the next election.
             if (status.leader().isEmpty()
-                    || unreachable.contains(status.leader().getAsInt())) {
+                    || unreachable.contains(status.leader().getAsInt())
+                    || isLeaderOffline(topic, number, status)) {
                 leaderless.add(topic, number);
             }
             int wanted = status.replicas().size();
@@ -347,6 +349,15 @@ public record ClusterReports(
                 fullness = rejection.message();
             }
             leaderless.add(topic, number);
+        }
+
+        /** A node can lead a data group although it can't serve one of its partitions. */
+        private boolean isLeaderOffline(TopicState topic, int number, PartitionStatus status) {
+            int leader = status.leader().getAsInt();
+            return !status.inSync().contains(leader)
+                    && partitions.get().replicas(topic.partition(number))
+                            instanceof Outcome.Done<PartitionReplicas>(var replicas)
+                    && replicas.offline().contains(leader);
         }
 
         List<Health.Reason> reasons() {
