@@ -99,6 +99,9 @@ public record ConsumerGroupLagCommand(Clients clients) implements Command {
     }
 
     private static List<Block> layout(ConsumerGroupLag.Reply reply, boolean wide) {
+        if (reply.partitions().isEmpty()) {
+            return List.of();
+        }
         return List.of(
                 TABLE.grid(reply.partitions(), wide),
                 new Block.Line(named(reply.name(), reply.share()) + " (" + reply.state() + ") lags by "

@@ -117,8 +117,8 @@ final class MemberProcesses {
     /** Why a copy of a running member is refused, for users. */
     static String copyOf(int nodeId, String address) {
         return "node " + nodeId + " already runs at " + address
-                + ", and a copy of its data directory was started elsewhere; to use the copy's machine as a"
-                + " separate node, reset the directory there and start it with another id";
+                + "; if this lasts, a copy of its data directory was started elsewhere; to use the copy's machine"
+                + " as a separate node, reset the directory there and start it with another id";
     }
 
     /**
