@@ -11,6 +11,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +79,31 @@ class RecoverPartitionIT {
         // Then
         assertEquals(ExitCode.REFUSED, code, cli.out() + cli.err());
         assertTrue(cli.err().contains("lacks the nodes " + lost), cli::err);
+    }
+
+    @Test
+    void noNodeReportsALeaderForAPartitionWhoseReplicasAreOffline() throws IOException {
+        // Given
+        daemons.startVoters(directory, 1, 2, 3);
+        fill("2");
+        run(1, "snapshot", "create");
+        var replicas = run(1, "topic", "describe", "orders", "-o", "json")
+                .replaceFirst("(?s).*\"replicas\":\\D*(\\d)\\D*(\\d).*", "$1 $2");
+        for (var node : replicas.split(" ", -1)) {
+            damage(Integer.parseInt(node), 2);
+        }
+
+        // When
+        run(1, "recover", "orders", "0", "--dry-run");
+
+        // Then: a node learns of other nodes' replicas by its polls
+        for (int node : List.of(1, 2, 3)) {
+            long deadlineNs = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+            while (daemons.cli(node).withRealTimeouts().run("wait", "topic=orders", "--timeout", "2s")
+                    != ExitCode.DEADLINE) {
+                assertTrue(System.nanoTime() < deadlineNs, "node " + node + " reports a leader");
+            }
+        }
     }
 
     @Test
