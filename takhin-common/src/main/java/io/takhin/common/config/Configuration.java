@@ -18,7 +18,7 @@ public record Configuration(
         @Doc("Logins with tokens of an identity provider (OpenID Connect).")
         OidcConfig oidc,
 
-        @Doc("Defaults for new topics.") TopicsConfig topics,
+        @Doc("Defaults for topics.") TopicsConfig topics,
         @Doc("Storage of records.") StorageConfig storage,
 
         @Doc("Continuous backups in an object store.") BackupConfig backup,

@@ -4,7 +4,7 @@ import io.takhin.common.json.Doc;
 import java.util.Map;
 
 /** Section {@code topics}. */
-@Doc("Defaults for new topics.")
+@Doc("Defaults for topics.")
 public record TopicsConfig(
         @Setting(value = "1", min = "1", max = "100000") @Doc("Number of partitions.")
         int partitions,
@@ -15,7 +15,9 @@ public record TopicsConfig(
         @Setting(value = "false", dev = "true") @Doc("Whether producing to a missing topic creates it.")
         boolean autoCreate,
 
-        @Setting("") @Doc("Default topic configs, named as in Kafka, such as" + " retention.ms.")
+        @Setting("")
+        @Doc("Default topic configs, named as in Kafka, such as retention.ms. They also apply to existing topics."
+                + " Give all nodes the same ones.")
         Map<String, String> configs) {
 
     /** Copies the map. */

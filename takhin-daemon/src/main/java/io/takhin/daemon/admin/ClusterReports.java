@@ -377,7 +377,8 @@ public record ClusterReports(
             }
             if (withoutNodes.count() > 0) {
                 reasons.add(Problem.TOO_FEW_NODES.reason(
-                        "with a replication factor above the number of nodes: " + withoutNodes + "; add a node",
+                        "with a replication factor above the number of nodes that take replicas: " + withoutNodes
+                                + "; add a node",
                         withoutNodes.topics()));
             }
             return reasons;

@@ -221,6 +221,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 .topic(id.topicId())
                 .filter(topic -> id.partition() < topic.partitionCount()
                         && mayDelete(topic.groups().get(id.partition())))
+                .filter(member.defaults()::allowCompaction)
                 .isPresent();
     }
 
@@ -228,7 +229,12 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         if (!mayDelete(group.number())) {
             return;
         }
-        var logs = group.machine().image().partitions().flatMap(id -> groups.replicas().online(id).stream());
+        var image = group.machine().image();
+        var logs = image.topics().stream()
+                .map(DataGroupImage.Placed::topic)
+                .filter(member.defaults()::allowRetention)
+                .flatMap(image::partitionsOf)
+                .flatMap(id -> groups.replicas().online(id).stream());
         retention.expired(logs, member.clocks().agreedMs()).ifPresent(command -> propose(group, command));
     }
 

@@ -59,6 +59,7 @@ public final class ClusterClock extends Clock {
     /** Notes that another voter's clock differs while no majority has agreed, until {@link #follow} is called. */
     public void dispute() {
         disputed = true;
+        majority = null;
     }
 
     /** Whether this node can't tell the time, see {@link #dispute}. */

@@ -42,7 +42,7 @@ final class PeerChannel implements AutoCloseable {
      * The first bytes of a connection; the last byte is the protocol version. Raise it with every change of messages,
      * entries or snapshots that has no feature level.
      */
-    static final long PREFACE = 0x7461_6B68_696E_0008L;
+    static final long PREFACE = 0x7461_6B68_696E_0009L;
 
     /** The first two bytes from a TLS client (RFC 8446 §5.1). */
     private static final int TLS_HANDSHAKE = 0x1603;

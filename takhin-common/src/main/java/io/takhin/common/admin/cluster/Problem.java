@@ -60,6 +60,11 @@ public enum Problem {
             Effect.WARNING,
             "The clock of a node differs from those of the others by more than a minute.",
             "Synchronize the clocks, for instance by NTP."),
+    DEFAULTS_MISMATCH(
+            Subject.NODE,
+            Effect.WARNING,
+            "Nodes have different defaults for retention or compaction, which pause for the topics that use them.",
+            "Give all nodes the same topics.configs."),
     RESOURCES_LOW(
             Subject.NODE,
             Effect.WARNING,

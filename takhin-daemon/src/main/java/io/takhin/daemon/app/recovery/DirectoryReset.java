@@ -10,6 +10,7 @@ import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.app.directory.SecurityFiles;
 import io.takhin.daemon.app.logging.DaemonLog;
+import io.takhin.daemon.cluster.membership.MemberClocks;
 import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -45,6 +46,7 @@ public final class DirectoryReset {
             "node.json",
             "peers.json",
             "groups.json",
+            MemberClocks.DOUBT_FILE,
             "tls",
             NodeCertificates.REQUIRED,
             SecurityFiles.ENFORCED,

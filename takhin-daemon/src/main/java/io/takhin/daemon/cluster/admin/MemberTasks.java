@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.membership.AddressUpdater;
 import io.takhin.daemon.cluster.membership.ApplyLag;
 import io.takhin.daemon.cluster.membership.ChangeDriver;
 import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.membership.DeletionDefaults;
 import io.takhin.daemon.cluster.membership.FollowerLag;
 import io.takhin.daemon.cluster.membership.LeaderBalancer;
 import io.takhin.daemon.cluster.membership.MemberClocks;
@@ -104,6 +105,8 @@ public final class MemberTasks implements TopicChanges.Placement {
 
     private volatile long conditionNanos;
 
+    private volatile DeletionDefaults defaults = DeletionDefaults.UNKNOWN;
+
     private volatile Supplier<Map<String, Long>> placed = Map::of;
 
     /** The tasks of a node. */
@@ -146,14 +149,14 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
         this.own = new OwnStatus(
                 options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
-        this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time);
+        this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time, options.directory());
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
         this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
 
     /** The problems of this node that its polls find. */
     public List<Health.Reason> problems() {
-        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems())
+        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems(), defaults.problems())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -166,6 +169,11 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** Compares this node's clock with those of the others. */
     public MemberClocks clocks() {
         return clocks;
+    }
+
+    /** The topic defaults that the members agreed on at the last poll. */
+    public DeletionDefaults defaults() {
+        return defaults;
     }
 
     /** The Raft groups that lack entries. */
@@ -260,11 +268,13 @@ public final class MemberTasks implements TopicChanges.Placement {
     private void pollMembers() {
         applyLag.update();
         clocks.update();
+        clocks.storeDoubt();
         var now = ports.condition().get().with(problems());
         conditionNanos = time.nanoTime();
         condition = now;
         monitor.followersAnswered(lag.led());
         var status = status();
+        defaults = DeletionDefaults.compare(status, monitor.lastStatuses());
         registry.statusReceived(status);
         registry.updateMembers(own::configuration, monitor.statuses());
         if (!isSettled(status)) {

@@ -5,6 +5,7 @@ import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
+import io.takhin.daemon.cluster.membership.DeletionDefaults;
 import io.takhin.daemon.cluster.membership.FollowerLag;
 import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.membership.PeerRegistry;
@@ -68,7 +69,8 @@ record OwnStatus(
                 groups.producers().usedPercent(),
                 lostEntries.blocked(),
                 ports.clock().local().millis(),
-                addresses.moved());
+                addresses.moved(),
+                DeletionDefaults.of(ports.rules()));
     }
 
     /** The members that this node knows. */

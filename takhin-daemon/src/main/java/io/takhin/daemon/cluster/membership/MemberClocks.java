@@ -4,21 +4,35 @@ import static io.takhin.daemon.port.ClusterClock.SKEW_MS_MAX;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares this node's wall clock with those of the metadata group's voters, and sets its {@link ClusterClock}, so that
  * wrong clocks of a minority can't make records expire. Fewer voters never overrule the time of more, so that also
  * holds if only that minority remains. Thread-safe.
+ *
+ * <p>A clock that others have contradicted is in doubt until a majority of several voters confirms it, or an operator
+ * does. The doubt outlasts restarts, and an only voter lets nothing expire by such a clock.
  */
 public final class MemberClocks {
+
+    /** The empty file in the data directory that stores the doubt. */
+    public static final String DOUBT_FILE = "clock-in-doubt";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
 
     /**
      * The monotonic clock stops while a machine is suspended, so until the next polls its wall clock only seems to be
@@ -30,6 +44,12 @@ public final class MemberClocks {
     private final MemberMonitor monitor;
     private final ClusterClock clock;
     private final NodeTime time;
+    private final Path doubtFile;
+
+    private boolean inDoubt;
+
+    /** Used by the thread that calls {@link #storeDoubt}. */
+    private boolean isDoubtStored;
 
     /** The last time that a majority agreed on, less the monotonic clock. */
     private OptionalLong offsetMs = OptionalLong.empty();
@@ -41,7 +61,7 @@ public final class MemberClocks {
     private long notAheadMs;
 
     /** Uses the statuses that a monitor of the metadata group receives. */
-    public MemberClocks(RaftReplica group, MemberMonitor monitor, ClusterClock clock, NodeTime time) {
+    public MemberClocks(RaftReplica group, MemberMonitor monitor, ClusterClock clock, NodeTime time, Path directory) {
         this.group = group;
         this.monitor = monitor;
         this.clock = clock;
@@ -51,6 +71,12 @@ public final class MemberClocks {
             offsetMs = OptionalLong.of(earlier.timeMs().getAsLong() - monotonicMs());
             agreedVoters = earlier.voters();
         });
+        this.doubtFile = directory.resolve(DOUBT_FILE);
+        this.isDoubtStored = Files.exists(doubtFile);
+        this.inDoubt = isDoubtStored || clock.isDisputed();
+        if (inDoubt && offsetMs.isEmpty()) {
+            clock.dispute();
+        }
     }
 
     /** Follows the clocks of a majority if they agree, and otherwise the last ones that did. */
@@ -68,23 +94,24 @@ public final class MemberClocks {
 
     private synchronized void follow(List<RaftMember> voters, boolean differs, OptionalLong majorityMs) {
         long nowMs = monotonicMs();
-        majorityMs.ifPresent(timeMs -> {
-            if (voters.size() >= agreedVoters
-                    || skewsMs(timeMs, majorityMs().stream()).findAny().isEmpty()) {
-                offsetMs = OptionalLong.of(timeMs - nowMs);
-                agreedVoters = voters.size();
-            }
-        });
-        if (agreedVoters <= 1 && voters.stream().allMatch(voter -> voter.id() == group.nodeId())) {
-            offsetMs = OptionalLong.empty();
-            clock.follow(null);
-            return;
+        boolean alone = isAlone(voters);
+        if (majorityMs.isPresent() && (voters.size() >= agreedVoters || isAgreed(majorityMs.getAsLong()))) {
+            // A node can't confirm its own clock, but the time of earlier voters can.
+            inDoubt &= alone && agreedVoters <= 1;
+            offsetMs = OptionalLong.of(majorityMs.getAsLong() - nowMs);
+            agreedVoters = voters.size();
         }
-
-        if (offsetMs.isEmpty() && differs) {
-            clock.dispute();
+        if (agreedVoters <= 1 && (alone || majorityMs.isEmpty())) {
+            offsetMs = OptionalLong.empty();
+            inDoubt |= differs;
+            if (inDoubt) {
+                clock.dispute();
+            } else {
+                clock.follow(null);
+            }
         }
         offsetMs.ifPresent(offset -> {
+            inDoubt = !isAgreed(clock.local().millis());
             if (clock.local().millis() - (nowMs + offset) <= SKEW_MS_MAX) {
                 notAheadMs = nowMs;
             }
@@ -93,13 +120,53 @@ public final class MemberClocks {
         });
     }
 
+    private boolean isAgreed(long timeMs) {
+        return skewsMs(timeMs, majorityMs().stream()).findAny().isEmpty();
+    }
+
+    private boolean isAlone(List<RaftMember> voters) {
+        return voters.stream().allMatch(voter -> voter.id() == group.nodeId());
+    }
+
+    /**
+     * Makes a change of the doubt durable, and ends the doubt if an operator has deleted its file. Blocks; one thread
+     * at a time calls it.
+     */
+    public void storeDoubt() {
+        try {
+            if (isDoubtStored && Files.notExists(doubtFile)) {
+                isDoubtStored = false;
+                endDoubt();
+            } else if (isDoubtStored && !isInDoubt()) {
+                DurableFiles.delete(doubtFile);
+                isDoubtStored = false;
+            } else if (!isDoubtStored && isInDoubt()) {
+                DurableFiles.replace(doubtFile, new byte[0]);
+                isDoubtStored = true;
+                LOG.atWarn().log("The clock of this node differs from that of another; see takhin health");
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("The doubt about the clock can't be stored yet");
+        }
+    }
+
+    private synchronized boolean isInDoubt() {
+        return inDoubt;
+    }
+
+    private synchronized void endDoubt() {
+        inDoubt = false;
+    }
+
     /**
      * The latest time that both this node and a majority of the voters have reached, in ms since the epoch. It is 0
-     * while no majority answers, so that nothing expires.
+     * while no majority answers or the only voter is in doubt, so that nothing expires.
      */
     public long agreedMs() {
         var voters = group.voters();
-        return Math.min(clock.millis(), reachedByMajorityMs(voters, sortedClocksMs(voters)));
+        return isAlone(voters) && clock.isDisputed()
+                ? 0
+                : Math.min(clock.millis(), reachedByMajorityMs(voters, sortedClocksMs(voters)));
     }
 
     private static long reachedByMajorityMs(List<RaftMember> voters, long[] sortedMs) {
@@ -110,6 +177,12 @@ public final class MemberClocks {
     /** A problem if this node's clock differs from that of the majority, or from any other if none has agreed yet. */
     public List<Health.Reason> problems() {
         var voters = group.voters();
+        if (isAlone(voters) && clock.isDisputed()) {
+            return List.of(Problem.CLOCK_SKEW.reason(
+                    "its clock differed from that of a node that has left, so no records expire, and none get an"
+                            + " append time. When the clock is right, add a voter or delete " + doubtFile,
+                    List.of()));
+        }
         var majorityMs = majorityMs();
         var others = majorityMs.isPresent() ? majorityMs.stream() : Arrays.stream(sortedClocksMs(voters));
         return skewsMs(clock.local().millis(), others)
@@ -125,9 +198,7 @@ public final class MemberClocks {
     }
 
     private synchronized String majorityName(List<RaftMember> voters) {
-        return voters.size() < agreedVoters
-                ? "the earlier voters; correct it before this node restarts, or records can expire early"
-                : "the majority";
+        return voters.size() < agreedVoters ? "the earlier voters" : "the majority";
     }
 
     private synchronized OptionalLong majorityMs() {

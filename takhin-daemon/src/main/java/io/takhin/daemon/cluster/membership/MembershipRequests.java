@@ -305,6 +305,17 @@ public record MembershipRequests(
     }
 
     private void awaitEffect(MembershipPlan plan, boolean failed, long deadline) {
+        if (failed && !plan.leaving().isEmpty()) {
+            int id = plan.leaving().getFirst();
+            throw new TakhinException(new AdminError(
+                    ErrorCode.DEADLINE,
+                    plan.what() + " was not complete by the deadline; node " + id
+                            + " stays a member, but has no replicas",
+                    true,
+                    Applied.YES,
+                    "see takhin health, and run the same command again; to keep the node, run takhin node undrain "
+                            + id));
+        }
         if (failed) {
             boolean kept = !plan.fallback().equals(plan.before());
             throw new TakhinException(new AdminError(

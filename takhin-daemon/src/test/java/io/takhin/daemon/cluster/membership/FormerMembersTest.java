@@ -53,7 +53,8 @@ class FormerMembersTest {
                 0,
                 List.of(),
                 0,
-                List.of());
+                List.of(),
+                Map.of());
     }
 
     /** Lets a minute pass in which these members answer. */

@@ -256,6 +256,7 @@ class PeerRegistryTest {
                 0,
                 List.of(),
                 0,
-                List.of());
+                List.of(),
+                Map.of());
     }
 }

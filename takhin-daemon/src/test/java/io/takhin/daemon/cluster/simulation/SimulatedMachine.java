@@ -41,6 +41,7 @@ import io.takhin.raft.peer.PeerMessenger;
 import io.takhin.raft.peer.RecoveryEpoch;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -227,6 +228,10 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
         }
         serving = true;
         wasMember = true;
+    }
+
+    Path directory() {
+        return options.directory();
     }
 
     /** Sets how far its wall clock is ahead. */

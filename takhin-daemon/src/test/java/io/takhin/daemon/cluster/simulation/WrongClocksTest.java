@@ -1,6 +1,8 @@
 package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.daemon.cluster.ExpiryTime;
+import io.takhin.daemon.cluster.membership.MemberClocks;
 import io.takhin.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +48,12 @@ class WrongClocksTest {
                     cluster.outside().pass(Duration.ofSeconds(10));
                     commands.recover(loop.any(cluster.machines(machine -> !machine.isGone())), () -> false);
                 }));
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void nothingExpiresByAClockThatWasContradicted(@TempDir Path directory) {
+        forEachSeed(directory, this::shrinkWithRestarts);
     }
 
     private void forEachSeed(Path directory, Runnable history) {
@@ -116,6 +124,64 @@ class WrongClocksTest {
         minority.forEach(machine -> machine.skew(Duration.ZERO));
         cluster.outside().pass(Duration.ofSeconds(10));
         minority.forEach(machine -> checkHealth(machine, List.of()));
+    }
+
+    private void shrinkWithRestarts() {
+        // Given
+        cluster.form(Collections.nCopies(loop.any(List.of(2, 3, 5)), ""));
+        var wrong = loop.any(cluster.machines(_ -> true));
+        var commands = new Commands(cluster);
+        commands.avoid(cluster.machines(machine -> !machine.equals(wrong)));
+        wrong.skew(Duration.ofDays(30));
+        cluster.outside()
+                .every(
+                        Duration.ofMillis(20),
+                        () -> cluster.machines(machine -> machine.backend() != null)
+                                .forEach(machine -> loop.check(
+                                        expiryAheadMs(machine) < 1_000,
+                                        () -> "records expire early on node " + machine.id())));
+        cluster.outside().pass(Duration.ofSeconds(10));
+
+        // When
+        for (int step = 0; step < 40 && cluster.members().size() > 1; step++) {
+            var others = cluster.members().stream()
+                    .filter(machine -> !machine.equals(wrong))
+                    .toList();
+            switch (loop.random().nextInt(5)) {
+                case 0 -> restart(wrong);
+                case 1 -> restart(loop.any(others));
+                case 2, 3 -> commands.removeServer(loop.any(others).id());
+                default -> {
+                    others.forEach(SimulatedMachine::destroy);
+                    if (loop.random().nextBoolean()) {
+                        restart(wrong);
+                    }
+                    cluster.outside().pass(Duration.ofSeconds(10));
+                    commands.recover(wrong, () -> false);
+                }
+            }
+            cluster.outside().pass(loop.between(0, 10_000));
+        }
+        restart(wrong);
+
+        // Then
+        loop.check(cluster.members().size() == 1, () -> "the others have not left: " + commands.errors());
+        checkHealth(wrong, List.of(wrong));
+        wrong.skew(Duration.ZERO);
+        loop.check(wrong.directory().resolve(MemberClocks.DOUBT_FILE).toFile().delete(), () -> "no doubt is stored");
+        cluster.outside().pass(Duration.ofSeconds(5));
+        checkHealth(wrong, List.of());
+        loop.check(expiryAheadMs(wrong) > -1_000, () -> "retention has not resumed");
+    }
+
+    private void restart(SimulatedMachine machine) {
+        machine.kill();
+        machine.start();
+        cluster.outside().pass(Duration.ofSeconds(8));
+    }
+
+    private long expiryAheadMs(SimulatedMachine machine) {
+        return ExpiryTime.of(machine.backend()) - cluster.clock().millis();
     }
 
     private void checkTime(SimulatedMachine machine) {

@@ -1,0 +1,79 @@
+package io.takhin.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.Daemons;
+import io.takhin.common.Pause;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+class TopicDefaultsIT {
+
+    private static final Map<String, String> FORGETFUL =
+            Map.of("TAKHIN_TOPICS_CONFIGS", "retention.ms=1", "TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
+
+    private final Daemons daemons = new Daemons();
+
+    @AfterEach
+    void stop() {
+        daemons.close();
+    }
+
+    @Test
+    void aDefaultRetentionAppliesOnlyOnceAllNodesHaveIt(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        // Given
+        daemons.environment(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1"));
+        daemons.startVoters(directory, 1);
+        run("topic create orders");
+        run("topic create own -c retention.ms=1");
+        run("produce orders");
+
+        // When
+        daemons.environment(FORGETFUL);
+        daemons.startNewcomer(2, directory.resolve("node-2"));
+        run("add-voter 2 " + daemons.raft(2));
+        run("node drain 1");
+        run("produce own");
+
+        // Then
+        awaitEmpty("own");
+        assertEquals("a\n", run("consume orders --to end"));
+        var health = daemons.cli(1);
+        assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict"));
+        assertTrue(health.out().contains("retention.ms is 604800000, but 1 on node 2"), health::out);
+
+        // When
+        daemons.kill(1);
+        daemons.startRestored(1, directory.resolve("node-1"));
+
+        // Then
+        awaitEmpty("orders");
+    }
+
+    private void awaitEmpty(String topic) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        for (var cli = daemons.cli(1);
+                cli.run("consume", topic, "--to", "end") != ExitCode.OK
+                        || !cli.out().isEmpty();
+                cli = daemons.cli(1)) {
+            assertTrue(System.nanoTime() < deadlineNs, topic + " has not expired: " + cli.err());
+            Pause.of(Duration.ofMillis(200));
+        }
+    }
+
+    private String run(String line) {
+        var cli = daemons.cli(1).in("a\n");
+        assertEquals(ExitCode.OK, cli.run((line + " --timeout 2m").split(" ")), () -> cli.out() + cli.err());
+        return cli.out();
+    }
+}
