@@ -95,6 +95,9 @@ record MembershipPlan(
 
     /** Adds the missing voters one at a time, then removes the others one at a time. */
     static MembershipPlan setVoters(Membership before, Collection<NodeAddress> wanted) {
+        if (wanted.stream().map(NodeAddress::id).distinct().count() < wanted.size()) {
+            throw TakhinException.of(ErrorCode.USAGE, "the list of voters names a node twice");
+        }
         var now = before;
         var steps = new ArrayList<Membership>();
         var lines = new ArrayList<String>();

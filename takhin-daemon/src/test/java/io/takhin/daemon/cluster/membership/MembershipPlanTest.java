@@ -78,6 +78,13 @@ class MembershipPlanTest {
     }
 
     @Test
+    void refusesAVoterThatIsNamedTwice() {
+        var refusal = assertThrows(
+                TakhinException.class, () -> MembershipPlan.setVoters(THREE, List.of(node(1), node(2), node(2))));
+        assertEquals(ErrorCode.USAGE, refusal.error().code());
+    }
+
+    @Test
     void leavesAVoterAsItIs() {
         assertEquals(List.of(), MembershipPlan.add(THREE, node(2), false, false).steps());
     }
