@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
+import io.takhin.common.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -68,8 +68,7 @@ class RecoverPartitionIT {
         // Given
         daemons.startVoters(directory, 1, 2, 3);
         fill("2");
-        int lost = Integer.parseInt(run(1, "topic", "describe", "orders", "-o", "json")
-                .replaceFirst("(?s).*\"replicas\":\\D*(\\d).*", "$1"));
+        int lost = firstReplica();
         daemons.kill(lost);
 
         // When
@@ -82,27 +81,23 @@ class RecoverPartitionIT {
     }
 
     @Test
-    void noNodeReportsALeaderForAPartitionWhoseReplicasAreOffline() throws IOException {
+    void noNodeReportsALeaderForAPartitionWhoseOnlyReplicaIsOffline() throws IOException {
         // Given
-        daemons.startVoters(directory, 1, 2, 3);
-        fill("2");
+        daemons.startVoters(directory, 1, 2);
+        fill("1");
         run(1, "snapshot", "create");
-        var replicas = run(1, "topic", "describe", "orders", "-o", "json")
-                .replaceFirst("(?s).*\"replicas\":\\D*(\\d)\\D*(\\d).*", "$1 $2");
-        for (var node : replicas.split(" ", -1)) {
-            damage(Integer.parseInt(node), 2);
-        }
+        int host = firstReplica();
+        var data = directory.resolve("node-" + host);
 
         // When
-        run(1, "recover", "orders", "0", "--dry-run");
+        daemons.kill(host);
+        DurableFiles.deleteTree(segment(host).getParent());
+        daemons.startRestored(host, data);
 
-        // Then: a node learns of other nodes' replicas by its polls
-        for (int node : List.of(1, 2, 3)) {
-            long deadlineNs = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-            while (daemons.cli(node).withRealTimeouts().run("wait", "topic=orders", "--timeout", "2s")
-                    != ExitCode.DEADLINE) {
-                assertTrue(System.nanoTime() < deadlineNs, "node " + node + " reports a leader");
-            }
+        // Then
+        for (int node : List.of(host, 3 - host)) {
+            var cli = daemons.cli(node).withRealTimeouts();
+            assertEquals(ExitCode.DEADLINE, cli.run("wait", "topic=orders", "--timeout", "5s"), cli::out);
         }
     }
 
@@ -226,14 +221,22 @@ class RecoverPartitionIT {
         assertEquals(ExitCode.OK, cli.run("produce", "orders"), cli::err);
     }
 
+    private int firstReplica() {
+        return Integer.parseInt(run(1, "topic", "describe", "orders", "-o", "json")
+                .replaceFirst("(?s).*\"replicas\":\\D*(\\d).*", "$1"));
+    }
+
+    private Path segment(int node) throws IOException {
+        try (var files = Files.walk(directory.resolve("node-" + node).resolve("logs"))) {
+            return files.filter(file -> file.endsWith("orders-0/00000000000000000000.log"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
     /** Overwrites the last byte of some batches. */
     private void damage(int node, int... offsets) throws IOException {
-        try (var files = Files.walk(directory.resolve("node-" + node).resolve("logs"));
-                var segment = FileChannel.open(
-                        files.filter(file -> file.endsWith("orders-0/00000000000000000000.log"))
-                                .findFirst()
-                                .orElseThrow(),
-                        StandardOpenOption.WRITE)) {
+        try (var segment = FileChannel.open(segment(node), StandardOpenOption.WRITE)) {
             for (int offset : offsets) {
                 segment.write(ByteBuffer.wrap(new byte[] {85}), segment.size() / RECORDS * (offset + 1) - 1);
             }
