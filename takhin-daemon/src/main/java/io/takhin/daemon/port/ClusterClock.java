@@ -31,9 +31,9 @@ public final class ClusterClock extends Clock {
      *
      * @param timeMs in ms since the epoch; it advances with this node's monotonic clock
      * @param mayBeEarlier whether it also replaces a later local time
-     * @param voters the number of voters of which it was a majority
+     * @param size the least number of voters in such a majority
      */
-    public record Majority(LongSupplier timeMs, boolean mayBeEarlier, int voters) {}
+    public record Majority(LongSupplier timeMs, boolean mayBeEarlier, int size) {}
 
     /** A clock that follows no majority yet. */
     public ClusterClock(InstantSource local) {

@@ -28,12 +28,12 @@ public record DeletionDefaults(boolean known, Map<String, String> differences) {
     private static final Set<String> COMPACTION =
             Set.of("cleanup.policy", "delete.retention.ms", "min.compaction.lag.ms");
 
-    /** The defaults that a node reports, by topic config. Those that are set for the whole cluster can't differ. */
+    /** The defaults that a node reports, by topic config. One for the whole cluster can be removed at any time. */
     public static Map<String, String> of(TopicConfigRules rules) {
-        return rules.effective(Map.of()).stream()
-                .filter(config -> config.source() != ConfigEntry.Source.CLUSTER
-                        && (RETENTION.contains(config.name()) || COMPACTION.contains(config.name())))
-                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+        return rules.ownDefaults().stream()
+                .filter(config -> RETENTION.contains(config.name()) || COMPACTION.contains(config.name()))
+                .collect(Collectors.toMap(
+                        ConfigEntry::name, config -> config.value().replace("delete,compact", "compact,delete")));
     }
 
     /** Compares this node's status with the last ones of other nodes, of which only members count. */
@@ -77,7 +77,7 @@ public record DeletionDefaults(boolean known, Map<String, String> differences) {
                 ? List.of()
                 : List.of(Problem.DEFAULTS_MISMATCH.reason(
                         "the default of " + String.join("; ", differences.values())
-                                + "; meanwhile no record is deleted by such a default",
+                                + "; topics without their own value keep their records meanwhile",
                         List.of()));
     }
 }

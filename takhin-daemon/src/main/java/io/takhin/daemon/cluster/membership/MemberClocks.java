@@ -10,6 +10,7 @@ import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,15 +22,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares this node's wall clock with those of the metadata group's voters, and sets its {@link ClusterClock}, so that
- * wrong clocks of a minority can't make records expire. Fewer voters never overrule the time of more, so that also
- * holds if only that minority remains. Thread-safe.
+ * wrong clocks of a minority can't make records expire, even if only that minority remains.
  *
- * <p>A clock that others have contradicted is in doubt until a majority of several voters confirms it, or an operator
- * does. The doubt outlasts restarts, and an only voter lets nothing expire by such a clock.
+ * <p>The invariant: fewer clocks never overrule what a majority has observed. That is the time on which it has agreed,
+ * or, after a restart, only that it has contradicted this node. Thread-safe.
  */
 public final class MemberClocks {
 
-    /** The empty file in the data directory that stores the doubt. */
+    /** The file in the data directory that says how many clocks must agree before this one is trusted again. */
     public static final String DOUBT_FILE = "clock-in-doubt";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
@@ -48,14 +48,14 @@ public final class MemberClocks {
 
     private boolean inDoubt;
 
-    /** Used by the thread that calls {@link #storeDoubt}. */
-    private boolean isDoubtStored;
+    /** The content of the file, 0 without one. Used by the thread that calls {@link #storeDoubt}. */
+    private int stored;
 
     /** The last time that a majority agreed on, less the monotonic clock. */
     private OptionalLong offsetMs = OptionalLong.empty();
 
-    /** The number of voters at that time. */
-    private int agreedVoters;
+    /** How many clocks must agree to replace that time, or to end the doubt. */
+    private int needed;
 
     /** When the wall clock was last seen not to be ahead, by the monotonic clock. */
     private long notAheadMs;
@@ -67,15 +67,25 @@ public final class MemberClocks {
         this.clock = clock;
         this.time = time;
         this.notAheadMs = monotonicMs() - AHEAD_FOR_MS;
+        this.doubtFile = directory.resolve(DOUBT_FILE);
+        this.stored = read(doubtFile);
+        this.needed = stored;
+        this.inDoubt = stored > 0;
         clock.majority().ifPresent(earlier -> {
             offsetMs = OptionalLong.of(earlier.timeMs().getAsLong() - monotonicMs());
-            agreedVoters = earlier.voters();
+            needed = earlier.size();
         });
-        this.doubtFile = directory.resolve(DOUBT_FILE);
-        this.isDoubtStored = Files.exists(doubtFile);
-        this.inDoubt = isDoubtStored || clock.isDisputed();
         if (inDoubt && offsetMs.isEmpty()) {
             clock.dispute();
+        }
+    }
+
+    private static int read(Path file) {
+        try {
+            return Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;
+        } catch (IOException | NumberFormatException e) {
+            // At least another node has to confirm the clock.
+            return 2;
         }
     }
 
@@ -89,26 +99,27 @@ public final class MemberClocks {
         boolean differs = skewsMs(clock.local().millis(), Arrays.stream(clocksMs))
                 .findAny()
                 .isPresent();
-        follow(voters, differs, agreeing >= quorum(voters) ? OptionalLong.of(timeMs) : OptionalLong.empty());
+        follow(voters, differs, timeMs, agreeing);
     }
 
-    private synchronized void follow(List<RaftMember> voters, boolean differs, OptionalLong majorityMs) {
+    private synchronized void follow(List<RaftMember> voters, boolean differs, long timeMs, long agreeing) {
         long nowMs = monotonicMs();
-        boolean alone = isAlone(voters);
-        if (majorityMs.isPresent() && (voters.size() >= agreedVoters || isAgreed(majorityMs.getAsLong()))) {
-            // A node can't confirm its own clock, but the time of earlier voters can.
-            inDoubt &= alone && agreedVoters <= 1;
-            offsetMs = OptionalLong.of(majorityMs.getAsLong() - nowMs);
-            agreedVoters = voters.size();
+        boolean accepted = agreeing >= quorum(voters) && (agreeing >= needed || isAgreed(timeMs));
+        if (accepted) {
+            inDoubt = false;
+            offsetMs = OptionalLong.of(timeMs - nowMs);
+            needed = quorum(voters);
         }
-        if (agreedVoters <= 1 && (alone || majorityMs.isEmpty())) {
+        // Only its learners follow an only voter.
+        if (needed <= 1 && (!accepted || voters.getFirst().id() == group.nodeId())) {
             offsetMs = OptionalLong.empty();
-            inDoubt |= differs;
-            if (inDoubt) {
-                clock.dispute();
-            } else {
-                clock.follow(null);
-            }
+        }
+        if (offsetMs.isEmpty() && (inDoubt || differs)) {
+            inDoubt = true;
+            needed = Math.max(needed, quorum(voters));
+            clock.dispute();
+        } else if (offsetMs.isEmpty()) {
+            clock.follow(null);
         }
         offsetMs.ifPresent(offset -> {
             inDoubt = !isAgreed(clock.local().millis());
@@ -116,16 +127,17 @@ public final class MemberClocks {
                 notAheadMs = nowMs;
             }
             clock.follow(new ClusterClock.Majority(
-                    () -> monotonicMs() + offset, nowMs - notAheadMs >= AHEAD_FOR_MS, agreedVoters));
+                    () -> monotonicMs() + offset, nowMs - notAheadMs >= AHEAD_FOR_MS, needed));
         });
     }
 
     private boolean isAgreed(long timeMs) {
-        return skewsMs(timeMs, majorityMs().stream()).findAny().isEmpty();
+        return majorityMs().stream().anyMatch(agreedMs -> Math.abs(timeMs - agreedMs) <= SKEW_MS_MAX);
     }
 
-    private boolean isAlone(List<RaftMember> voters) {
-        return voters.stream().allMatch(voter -> voter.id() == group.nodeId());
+    /** Whether this clock was contradicted among more voters than there are now. */
+    private synchronized boolean lacksVoters(List<RaftMember> voters) {
+        return inDoubt && quorum(voters) < needed;
     }
 
     /**
@@ -133,38 +145,40 @@ public final class MemberClocks {
      * at a time calls it.
      */
     public void storeDoubt() {
+        int doubt = doubt();
         try {
-            if (isDoubtStored && Files.notExists(doubtFile)) {
-                isDoubtStored = false;
-                endDoubt();
-            } else if (isDoubtStored && !isInDoubt()) {
+            if (stored > 0 && Files.notExists(doubtFile)) {
+                forget();
+                doubt = 0;
+            } else if (stored > 0 && doubt == 0) {
                 DurableFiles.delete(doubtFile);
-                isDoubtStored = false;
-            } else if (!isDoubtStored && isInDoubt()) {
-                DurableFiles.replace(doubtFile, new byte[0]);
-                isDoubtStored = true;
+            } else if (stored != doubt) {
+                DurableFiles.replace(doubtFile, (doubt + "\n").getBytes(StandardCharsets.UTF_8));
                 LOG.atWarn().log("The clock of this node differs from that of another; see takhin health");
             }
+            stored = doubt;
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("The doubt about the clock can't be stored yet");
         }
     }
 
-    private synchronized boolean isInDoubt() {
-        return inDoubt;
+    private synchronized int doubt() {
+        return inDoubt ? needed : 0;
     }
 
-    private synchronized void endDoubt() {
+    private synchronized void forget() {
         inDoubt = false;
+        needed = 0;
+        offsetMs = OptionalLong.empty();
     }
 
     /**
      * The latest time that both this node and a majority of the voters have reached, in ms since the epoch. It is 0
-     * while no majority answers or the only voter is in doubt, so that nothing expires.
+     * while no majority answers or too few voters are left to end a doubt, so that nothing expires.
      */
     public long agreedMs() {
         var voters = group.voters();
-        return isAlone(voters) && clock.isDisputed()
+        return lacksVoters(voters) && clock.isDisputed()
                 ? 0
                 : Math.min(clock.millis(), reachedByMajorityMs(voters, sortedClocksMs(voters)));
     }
@@ -177,10 +191,10 @@ public final class MemberClocks {
     /** A problem if this node's clock differs from that of the majority, or from any other if none has agreed yet. */
     public List<Health.Reason> problems() {
         var voters = group.voters();
-        if (isAlone(voters) && clock.isDisputed()) {
+        if (lacksVoters(voters) && clock.isDisputed()) {
             return List.of(Problem.CLOCK_SKEW.reason(
-                    "its clock differed from that of a node that has left, so no records expire, and none get an"
-                            + " append time. When the clock is right, add a voter or delete " + doubtFile,
+                    "its clock differed from that of a node that has left, so no records expire by age, and none get"
+                            + " an append time. When the clock is right, add voters or delete " + doubtFile,
                     List.of()));
         }
         var majorityMs = majorityMs();
@@ -197,8 +211,8 @@ public final class MemberClocks {
                 .toList();
     }
 
-    private synchronized String majorityName(List<RaftMember> voters) {
-        return voters.size() < agreedVoters ? "the earlier voters" : "the majority";
+    private String majorityName(List<RaftMember> voters) {
+        return lacksVoters(voters) ? "the earlier voters; if it is right, delete " + doubtFile : "the majority";
     }
 
     private synchronized OptionalLong majorityMs() {

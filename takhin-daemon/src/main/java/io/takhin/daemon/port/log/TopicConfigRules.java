@@ -34,6 +34,11 @@ public interface TopicConfigRules {
     /** All configs of a topic with its own {@code configs}, by name, with defaults and the source of each. */
     List<ConfigEntry> effective(Map<String, String> configs);
 
+    /** The defaults of this node as if none were set for the whole cluster. */
+    default List<ConfigEntry> ownDefaults() {
+        return effective(Map.of());
+    }
+
     /** The largest record batch that a topic with these configs accepts, in bytes ({@code max.message.bytes}). */
     int batchBytesMax(Map<String, String> configs);
 

@@ -61,6 +61,7 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
             brokerNamesOf(ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
 
     private final Map<String, String> nodeDefaults;
+    private final List<ConfigEntry> ownDefaults;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Defaults defaults;
 
@@ -98,6 +99,12 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
                 .ifPresent(problem -> {
                     throw new IllegalArgumentException("invalid topic default: " + problem);
                 });
+        this.ownDefaults = effective(Map.of());
+    }
+
+    @Override
+    public List<ConfigEntry> ownDefaults() {
+        return ownDefaults;
     }
 
     private Defaults defaults(Map<String, String> cluster) {

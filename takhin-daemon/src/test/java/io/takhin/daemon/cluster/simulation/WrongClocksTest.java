@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,11 @@ class WrongClocksTest {
         minority.forEach(machine -> machine.skew(skew));
         jumpedMs = loop.nowMs();
         cluster.outside().pass(Duration.ofSeconds(10));
-        cluster.outside().every(Duration.ofMillis(20), () -> minority.forEach(this::checkTime));
+        var checksTime = new AtomicBoolean(true);
+        cluster.outside()
+                .every(
+                        Duration.ofMillis(20),
+                        () -> minority.stream().filter(_ -> checksTime.get()).forEach(this::checkTime));
 
         // When
         var commands = new Commands(cluster);
@@ -121,6 +126,15 @@ class WrongClocksTest {
         // Then
         loop.check(cluster.members().equals(minority), () -> "the others have not left: " + commands.errors());
         minority.forEach(machine -> checkHealth(machine, minority));
+        checksTime.set(loop.random().nextBoolean());
+        if (!checksTime.get()) {
+            minority.forEach(this::restart);
+            minority.forEach(machine -> checkHealth(machine, minority));
+            loop.check(
+                    minority.stream().allMatch(machine -> expiryAheadMs(machine) < 1_000),
+                    () -> "records expire early");
+            minority.forEach(this::confirmClock);
+        }
         minority.forEach(machine -> machine.skew(Duration.ZERO));
         cluster.outside().pass(Duration.ofSeconds(10));
         minority.forEach(machine -> checkHealth(machine, List.of()));
@@ -167,11 +181,15 @@ class WrongClocksTest {
         // Then
         loop.check(cluster.members().size() == 1, () -> "the others have not left: " + commands.errors());
         checkHealth(wrong, List.of(wrong));
-        wrong.skew(Duration.ZERO);
-        loop.check(wrong.directory().resolve(MemberClocks.DOUBT_FILE).toFile().delete(), () -> "no doubt is stored");
+        confirmClock(wrong);
         cluster.outside().pass(Duration.ofSeconds(5));
         checkHealth(wrong, List.of());
         loop.check(expiryAheadMs(wrong) > -1_000, () -> "retention has not resumed");
+    }
+
+    private void confirmClock(SimulatedMachine machine) {
+        machine.skew(Duration.ZERO);
+        loop.check(machine.directory().resolve(MemberClocks.DOUBT_FILE).toFile().delete(), () -> "no doubt is stored");
     }
 
     private void restart(SimulatedMachine machine) {
