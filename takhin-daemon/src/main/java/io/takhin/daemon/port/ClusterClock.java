@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,17 @@ public final class ClusterClock extends Clock {
     /** Whether this node can't tell the time, see {@link #dispute}. */
     public boolean isDisputed() {
         return disputed;
+    }
+
+    /** Whether nothing may expire by this clock: it is disputed, or has jumped ahead and is not corrected yet. */
+    public boolean mayBeAhead() {
+        var known = majority;
+        return known == null ? disputed : millis() - known.timeMs.getAsLong() > SKEW_MS_MAX;
+    }
+
+    /** How long state is kept now: as usual, or for a thousand years while this clock {@link #mayBeAhead}. */
+    public Duration retention(Duration usual) {
+        return mayBeAhead() ? ChronoUnit.MILLENNIA.getDuration() : usual;
     }
 
     @Override

@@ -193,8 +193,9 @@ public final class MemberClocks {
         var voters = group.voters();
         if (lacksVoters(voters) && clock.isDisputed()) {
             return List.of(Problem.CLOCK_SKEW.reason(
-                    "its clock differed from that of a node that has left, so no records expire by age, and none get"
-                            + " an append time. When the clock is right, add voters or delete " + doubtFile,
+                    "its clock differed from that of a node that has left, so nothing expires by age or is compacted,"
+                            + " and no record gets an append time. When the clock is right, add voters or delete "
+                            + doubtFile,
                     List.of()));
         }
         var majorityMs = majorityMs();
@@ -206,7 +207,10 @@ public final class MemberClocks {
                                 .formatted(
                                         Math.round(Math.abs(skewMs) / 60_000.0),
                                         skewMs > 0 ? "ahead of" : "behind",
-                                        majorityMs.isPresent() ? majorityName(voters) : "another node"),
+                                        majorityMs.isPresent()
+                                                ? majorityName(voters)
+                                                : "another node, so nothing is compacted, and no record gets an append"
+                                                        + " time"),
                         List.of()))
                 .toList();
     }

@@ -3,7 +3,9 @@ package io.takhin.daemon.kafka.group;
 import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
+import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterState;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,13 @@ public final class EffectiveConfigs extends GroupConfigManager {
                     @Override
                     public int cachedBufferMaxBytes() {
                         return BatchBufferSize.keptMax();
+                    }
+
+                    @Override
+                    public long offsetsRetentionMs() {
+                        return ClusterClock.SYSTEM
+                                .retention(Duration.ofMillis(super.offsetsRetentionMs()))
+                                .toMillis();
                     }
                 };
         return new EffectiveConfigs(backend, all, coordinator, ShareGroupConfig.fromProps(all));
