@@ -36,9 +36,21 @@ public final class SimulatedLogs implements ReplicaStore {
     private final SimulatedDisk.Mount disk;
     private final Map<PartitionId, SimulatedLog> open = new LinkedHashMap<>();
 
+    private Predicate<PartitionId> mayCompact = _ -> false;
+
     public SimulatedLogs(SimulatedDisk.Mount disk) {
         this.disk = disk;
         disk.trash().ifPresent(SimulatedTrash::open);
+    }
+
+    @Override
+    public void compactOnlyIf(Predicate<PartitionId> condition) {
+        mayCompact = condition;
+    }
+
+    /** Nothing is compacted, but a history can check whether it could be. */
+    public boolean mayCompact(PartitionId partition) {
+        return mayCompact.test(partition);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.simulation;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.admin.ClusterReports;
 import io.takhin.daemon.cluster.BackendStart;
 import io.takhin.daemon.cluster.RaftBackend;
@@ -76,6 +77,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     private boolean wasMember;
     private Duration skew = Duration.ZERO;
     private @Nullable ClusterClock clock;
+    private @Nullable SimulatedLogs logs;
 
     /** The epoch in the ids of its Raft logs. */
     private RecoveryEpoch epoch = RecoveryEpoch.FIRST;
@@ -230,6 +232,10 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
         wasMember = true;
     }
 
+    boolean mayCompact(PartitionId partition) {
+        return logs.mayCompact(partition);
+    }
+
     Path directory() {
         return options.directory();
     }
@@ -246,9 +252,10 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
 
     private RaftPorts ports() {
 
+        logs = new SimulatedLogs(mount);
         return new RaftPorts(
                 new HeapMetadataStore(),
-                new SimulatedLogs(mount),
+                logs,
                 RULES,
                 this,
                 clock,

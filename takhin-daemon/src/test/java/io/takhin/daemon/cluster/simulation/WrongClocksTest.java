@@ -1,13 +1,16 @@
 package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.ExpiryTime;
 import io.takhin.daemon.cluster.membership.MemberClocks;
+import io.takhin.daemon.port.NewTopic;
 import io.takhin.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -146,14 +149,15 @@ class WrongClocksTest {
         var wrong = loop.any(cluster.machines(_ -> true));
         var commands = new Commands(cluster);
         commands.avoid(cluster.machines(machine -> !machine.equals(wrong)));
+        cluster.outside().pass(Duration.ofSeconds(8));
+        commands.createTopic(new NewTopic("orders", 1, cluster.members().size(), Map.of()));
+        var partition = cluster.partitions().getFirst();
         wrong.skew(Duration.ofDays(30));
         cluster.outside()
                 .every(
                         Duration.ofMillis(20),
                         () -> cluster.machines(machine -> machine.backend() != null)
-                                .forEach(machine -> loop.check(
-                                        expiryAheadMs(machine) < 1_000,
-                                        () -> "records expire early on node " + machine.id())));
+                                .forEach(machine -> checkExpiry(machine, partition)));
         cluster.outside().pass(Duration.ofSeconds(10));
 
         // When
@@ -185,6 +189,16 @@ class WrongClocksTest {
         cluster.outside().pass(Duration.ofSeconds(5));
         checkHealth(wrong, List.of());
         loop.check(expiryAheadMs(wrong) > -1_000, () -> "retention has not resumed");
+        commands.acknowledge();
+        cluster.outside().pass(Duration.ofSeconds(1));
+        loop.check(wrong.mayCompact(partition), () -> "compaction has not resumed");
+    }
+
+    private void checkExpiry(SimulatedMachine machine, PartitionId partition) {
+        loop.check(expiryAheadMs(machine) < 1_000, () -> "records expire early on node " + machine.id());
+        loop.check(
+                machine.clock().millis() - cluster.clock().millis() < 1_000 || !machine.mayCompact(partition),
+                () -> "node " + machine.id() + " compacts by a wrong clock");
     }
 
     private void confirmClock(SimulatedMachine machine) {
