@@ -51,9 +51,6 @@ class TopicDefaultsIT {
         var health = daemons.cli(1);
         assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict"));
         assertTrue(health.out().contains("retention.ms is 604800000, but 1 on node 2"), health::out);
-        var removal = daemons.cli(1);
-        assertEquals(ExitCode.REFUSED, removal.run("remove-server", "1", "--yes"));
-        assertTrue(removal.err().contains("different topic defaults"), removal::err);
 
         // When
         daemons.kill(1);

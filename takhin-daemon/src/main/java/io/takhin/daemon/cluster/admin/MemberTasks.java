@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -93,6 +94,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     private final ChangeDriver driver;
     private final AddressUpdater addresses;
     private final MemberClocks clocks;
+    private final DeletionDefaults defaults;
     private final RemovalDetector removal;
     private final Peers peers;
     private final ClusterFormatter formatter;
@@ -104,8 +106,6 @@ public final class MemberTasks implements TopicChanges.Placement {
     private volatile NodeCondition condition = NodeCondition.STARTING;
 
     private volatile long conditionNanos;
-
-    private volatile DeletionDefaults defaults = DeletionDefaults.UNKNOWN;
 
     private volatile Supplier<Map<String, Long>> placed = Map::of;
 
@@ -150,6 +150,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.own = new OwnStatus(
                 options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
         this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time, options.directory());
+        this.defaults = new DeletionDefaults(options.directory());
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
         this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
@@ -171,7 +172,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         return clocks;
     }
 
-    /** The topic defaults that the members agreed on at the last poll. */
+    /** Compares this node's topic defaults with those of the others. */
     public DeletionDefaults defaults() {
         return defaults;
     }
@@ -274,7 +275,12 @@ public final class MemberTasks implements TopicChanges.Placement {
         condition = now;
         monitor.followersAnswered(lag.led());
         var status = status();
-        defaults = DeletionDefaults.compare(status, monitor.lastStatuses());
+        defaults.update(
+                status.nodeId(),
+                status.configuration(),
+                Stream.concat(Stream.of(status), monitor.lastStatuses().stream())
+                        .collect(Collectors.toMap(
+                                NodeStatus::nodeId, NodeStatus::deletionDefaults, (first, _) -> first)));
         registry.statusReceived(status);
         registry.updateMembers(own::configuration, monitor.statuses());
         if (!isSettled(status)) {

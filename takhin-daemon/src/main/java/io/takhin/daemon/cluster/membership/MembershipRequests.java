@@ -186,7 +186,6 @@ public record MembershipRequests(
         if (running == null) {
             plan.leaving().forEach(emptying::refuseLostGroups);
             plan.leaving().forEach(this::refuseWhileEntriesAreMissing);
-            refuseWhileDefaultsDiffer(plan);
         }
         var forecast = ChangeForecast.of(plan, emptying, votes);
         if (!how.dryRun
@@ -257,25 +256,6 @@ public record MembershipRequests(
                                     ErrorCode.REFUSED,
                                     "node " + id + " can't be removed while a Raft group lacks entries")
                             .withHint(problem.message());
-                });
-    }
-
-    /** The nodes that remain would delete records by defaults that no majority has. */
-    private void refuseWhileDefaultsDiffer(MembershipPlan plan) {
-        var voters = plan.before().voters();
-        if (voters.stream().filter(voter -> plan.leaving().contains(voter.id())).count() * 2 < voters.size()) {
-            return;
-        }
-        monitor.statuses().stream()
-                .flatMap(status -> status.condition().problems().stream())
-                .filter(problem -> problem.is(Problem.DEFAULTS_MISMATCH))
-                .findFirst()
-                .ifPresent(_ -> {
-                    throw TakhinException.of(
-                                    ErrorCode.REFUSED,
-                                    plan.what()
-                                            + " could delete records, because the nodes have different topic defaults")
-                            .withHint("give all nodes the same topics.configs; see the difference with: takhin health");
                 });
     }
 
