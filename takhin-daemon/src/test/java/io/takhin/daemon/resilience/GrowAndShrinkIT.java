@@ -68,12 +68,13 @@ class GrowAndShrinkIT {
             var records = new RecordCheck(List.of(producer), reader.values());
 
             // When
+            Restarts restarts;
             try (reader) {
                 try (producer) {
                     while (cluster.ids().size() < NODES) {
                         change(operator, operator::add);
                     }
-                    compareRestarts(operator, producer);
+                    restarts = restart(operator, producer);
                     // Node 1 stays, because it is the clients' bootstrap server.
                     for (int id : cluster.ids().stream().skip(1).toList()) {
                         change(operator, () -> operator.remove(id));
@@ -93,6 +94,7 @@ class GrowAndShrinkIT {
                     () -> operator.call(AdminMethods.HEALTH, new Health.Request())
                             .problems()
                             .isEmpty());
+            assertTrue(Collections.max(restarts.plannedMs) <= Collections.max(restarts.killedMs), restarts::toString);
             Tally.print(2 * (NODES - 1), records.acknowledged());
         }
     }
@@ -127,18 +129,19 @@ class GrowAndShrinkIT {
                                 && members.containsAll(partition.replicas())));
     }
 
-    private void compareRestarts(RetryingOperator operator, NumberedProducer producer)
+    /** The longest wait of a record for each node. */
+    private record Restarts(List<Long> plannedMs, List<Long> killedMs) {}
+
+    private Restarts restart(RetryingOperator operator, NumberedProducer producer)
             throws IOException, InterruptedException {
         operator.until(
                 "await the balance",
                 () -> operator.call(AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false, null))
                         .moves()
                         .isEmpty());
-        var planned = restartEach(operator, producer, true);
-        var killed = restartEach(operator, producer, false);
-        var waits = "longest waits in ms, rolling restart: " + planned + ", kills: " + killed;
-        System.out.println(waits);
-        assertTrue(Collections.max(planned) <= Collections.max(killed), waits);
+        var restarts = new Restarts(restartEach(operator, producer, true), restartEach(operator, producer, false));
+        System.out.println(restarts);
+        return restarts;
     }
 
     /** Returns the longest wait of a record for each node, in ms. */
