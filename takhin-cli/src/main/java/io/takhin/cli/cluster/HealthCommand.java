@@ -75,9 +75,13 @@ public record HealthCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         boolean delete = invocation.get(DELETE_UNREADABLE);
         if (delete || invocation.get(ACKNOWLEDGE)) {
-            if (clients.call(invocation, AdminMethods.HEALTH, new Health.Request()).problems().stream()
+            var problems = clients.call(invocation, AdminMethods.HEALTH, new Health.Request())
+                    .problems();
+            if (problems.stream()
                     .anyMatch(reason -> reason.is(Problem.DELETION_PAUSED) || reason.is(Problem.COPIES_KEPT))) {
                 invocation.confirm("Resume deleting, also the topics and replicas that the recovery has given up?");
+            } else if (problems.stream().anyMatch(reason -> reason.is(Problem.DEFAULTS_MISMATCH))) {
+                invocation.confirm("Ignore the topic defaults of nodes that have left? That can delete records.");
             }
             clients.call(
                     invocation, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(delete ? true : null));

@@ -23,13 +23,16 @@ class TopicDefaultsIT {
 
     private final Daemons daemons = new Daemons();
 
+    /** The node that gets the commands. */
+    private int node = 1;
+
     @AfterEach
     void stop() {
         daemons.close();
     }
 
     @Test
-    void aDefaultRetentionAppliesOnlyOnceAllNodesHaveIt(@TempDir Path directory)
+    void aDefaultRetentionAppliesOnlyOnceNoNodeDisputesIt(@TempDir Path directory)
             throws IOException, InterruptedException {
         // Given
         daemons.environment(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1"));
@@ -43,36 +46,43 @@ class TopicDefaultsIT {
         daemons.startNewcomer(2, directory.resolve("node-2"));
         run("add-voter 2 " + daemons.raft(2));
         run("node drain 1");
+        node = 2;
         run("produce own");
 
         // Then
         awaitEmpty("own");
         assertEquals("a\n", run("consume orders --to end"));
-        var health = daemons.cli(1);
+        var health = daemons.cli(node);
         assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict"));
-        assertTrue(health.out().contains("retention.ms is 604800000, but 1 on node 2"), health::out);
+        assertTrue(health.out().contains("retention.ms is 604800000 on node 1, 1 on node 2"), health::out);
 
         // When
-        daemons.kill(1);
-        daemons.startRestored(1, directory.resolve("node-1"));
+        run("remove-server 1 --yes");
+        daemons.kill(2);
+        daemons.startRestored(2, directory.resolve("node-2"));
+        run("produce own");
 
         // Then
+        awaitEmpty("own");
+        assertEquals(ExitCode.REFUSED, daemons.cli(node).run("health", "--acknowledge"));
+        assertEquals("a\n", run("consume orders --to end"));
+        daemons.cli(node).run("health", "--acknowledge", "--yes");
         awaitEmpty("orders");
     }
 
     private void awaitEmpty(String topic) throws InterruptedException {
         long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        for (var cli = daemons.cli(1);
+        for (var cli = daemons.cli(node);
                 cli.run("consume", topic, "--to", "end") != ExitCode.OK
                         || !cli.out().isEmpty();
-                cli = daemons.cli(1)) {
+                cli = daemons.cli(node)) {
             assertTrue(System.nanoTime() < deadlineNs, topic + " has not expired: " + cli.err());
             Pause.of(Duration.ofMillis(200));
         }
     }
 
     private String run(String line) {
-        var cli = daemons.cli(1).in("a\n");
+        var cli = daemons.cli(node).in("a\n");
         assertEquals(ExitCode.OK, cli.run((line + " --timeout 2m").split(" ")), () -> cli.out() + cli.err());
         return cli.out();
     }

@@ -14,6 +14,7 @@ import io.takhin.daemon.app.health.ProbeRunner;
 import io.takhin.daemon.app.logging.RecentLog;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DeletionPause;
+import io.takhin.daemon.core.metadata.DisputedDefaults;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.metrics.MetricsReader;
 import io.takhin.daemon.metrics.PrometheusText;
@@ -76,15 +77,20 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
 
     @Override
     public int acknowledge(boolean deleteUnreadable) {
+        var formerDefaults = DisputedDefaults.in(state.metadata().control())
+                .ofFormerNodes(id -> state.cluster().nodes().stream().anyMatch(node -> node.id() == id));
+        // Every recovery ends with an acknowledgement, which must not also choose between defaults.
         if (DeletionPause.keepsCopies(state.metadata())) {
-            resumeDeletions();
+            remove(ClusterControl.DELETION_PAUSE, DeletionPause.CONFIGS);
+        } else if (!formerDefaults.isEmpty()) {
+            remove(ClusterControl.DISPUTED_DEFAULTS, formerDefaults);
         }
         return faults.acknowledge(deleteUnreadable);
     }
 
-    private void resumeDeletions() {
-        var change = new ConfigChange(Map.of(), DeletionPause.CONFIGS);
-        var changed = state.get().alterNodeConfigs(ClusterControl.DELETION_PAUSE, change, ChangeOptions.DEFAULT);
+    private void remove(String key, List<String> configs) {
+        var change = new ConfigChange(Map.of(), configs);
+        var changed = state.get().alterNodeConfigs(key, change, ChangeOptions.DEFAULT);
         var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(changed);
     }
 

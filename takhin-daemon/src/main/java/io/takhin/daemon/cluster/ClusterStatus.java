@@ -126,7 +126,9 @@ record ClusterStatus(
             }
             for (var problem : member.condition().problems()) {
                 // This node has the same metadata, and knows sooner that the pause has ended.
-                if (!problem.is(Problem.DELETION_PAUSED) && !problem.is(Problem.COPIES_KEPT)) {
+                if (!problem.is(Problem.DELETION_PAUSED)
+                        && !problem.is(Problem.COPIES_KEPT)
+                        && !problem.is(Problem.DEFAULTS_MISMATCH)) {
                     problems.add(problem.on(member.nodeId()));
                 }
             }

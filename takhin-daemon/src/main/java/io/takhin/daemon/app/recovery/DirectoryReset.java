@@ -10,7 +10,6 @@ import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.app.directory.SecurityFiles;
 import io.takhin.daemon.app.logging.DaemonLog;
-import io.takhin.daemon.cluster.membership.DeletionDefaults;
 import io.takhin.daemon.cluster.membership.MemberClocks;
 import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeFiles;
@@ -48,7 +47,6 @@ public final class DirectoryReset {
             "peers.json",
             "groups.json",
             MemberClocks.DOUBT_FILE,
-            DeletionDefaults.FILE,
             "tls",
             NodeCertificates.REQUIRED,
             SecurityFiles.ENFORCED,

@@ -46,7 +46,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -150,7 +149,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.own = new OwnStatus(
                 options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
         this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time, options.directory());
-        this.defaults = new DeletionDefaults(options.directory());
+        this.defaults = new DeletionDefaults(metadata, monitor);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
         this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
@@ -275,12 +274,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         condition = now;
         monitor.followersAnswered(lag.led());
         var status = status();
-        defaults.update(
-                status.nodeId(),
-                status.configuration(),
-                Stream.concat(Stream.of(status), monitor.lastStatuses().stream())
-                        .collect(Collectors.toMap(
-                                NodeStatus::nodeId, NodeStatus::deletionDefaults, (first, _) -> first)));
+        defaults.update(status);
         registry.statusReceived(status);
         registry.updateMembers(own::configuration, monitor.statuses());
         if (!isSettled(status)) {

@@ -202,11 +202,6 @@ public final class MemberMonitor {
                 : OptionalLong.of(last.status.clockMs() + (time.nanoTime() - last.atNanos) / 1_000_000);
     }
 
-    /** The last status of each node that has answered, even if it no longer does. */
-    public List<NodeStatus> lastStatuses() {
-        return lastAnswers.values().stream().map(last -> last.status).toList();
-    }
-
     /** The last status of each reachable node. */
     public List<NodeStatus> statuses() {
         return lastAnswers.entrySet().stream()

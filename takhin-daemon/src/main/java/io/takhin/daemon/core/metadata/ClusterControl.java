@@ -52,6 +52,9 @@ public record ClusterControl(
     /** The key for the {@link DeletionPause}. */
     public static final String DELETION_PAUSE = "recovery:";
 
+    /** The key for the {@link DisputedDefaults}. */
+    public static final String DISPUTED_DEFAULTS = "defaults:";
+
     /** The prefix of the configs that say who has set another one. Clients can neither see nor set them. */
     public static final String REQUESTER = "takhin.requester.";
 
@@ -113,8 +116,8 @@ public record ClusterControl(
     /** All configs as admin clients and backups see them. */
     public List<NodeConfig> nodeConfigs() {
         return configs.entrySet().stream()
-                .filter(node ->
-                        !node.getKey().equals(BACKUP_WRITERS) && !node.getKey().equals(DELETION_PAUSE))
+                .filter(node -> !List.of(BACKUP_WRITERS, DELETION_PAUSE, DISPUTED_DEFAULTS)
+                        .contains(node.getKey()))
                 .flatMap(node -> node.getValue().entrySet().stream()
                         .map(config -> new NodeConfig(node.getKey(), config.getKey(), config.getValue())))
                 .toList();
