@@ -23,6 +23,10 @@ import java.util.Map;
 public record WaitCommand(Clients clients) implements Command {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    /** A node that is not ready may never be, so the other endpoints are tried again after this time. */
+    private static final Duration NOT_READY_MAX = Duration.ofSeconds(2);
+
     private static final long NS_PER_MS = 1_000_000;
 
     private static final Argument<Map.Entry<String, Condition>> CONDITION = Argument.one(
@@ -104,12 +108,16 @@ public record WaitCommand(Clients clients) implements Command {
     /** Watches the cluster until the condition holds, the connection breaks or the deadline passes. */
     private static void watch(AdminClient client, Condition condition, Duration timeout, Progress progress)
             throws InterruptedException {
-        long endNs = System.nanoTime() + timeout.toNanos();
+        long startNs = System.nanoTime();
+        long endNs = startNs + timeout.toNanos();
         try (var stream = client.watch(new WatchRequest(condition.topics(), condition.provenLeader()), timeout)) {
             while (!progress.holds) {
                 var state = stream.next(Duration.ofNanos(Math.max(1, endNs - System.nanoTime())));
                 progress.observe(condition.observed(state));
                 progress.holds = condition.holds(state);
+                if (!state.cluster().ready() && System.nanoTime() - startNs > NOT_READY_MAX.toNanos()) {
+                    return;
+                }
             }
         } catch (TakhinException e) {
             if (Thread.interrupted()) {

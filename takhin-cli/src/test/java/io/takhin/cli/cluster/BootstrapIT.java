@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,24 @@ class BootstrapIT {
     private Path directory;
 
     private final Daemons daemons = new Daemons();
+
+    @Test
+    void aWaitLeavesANodeThatIsNotAMember() throws IOException {
+        try (daemons) {
+            // Given
+            daemons.startNewcomer(2, directory.resolve("2"));
+            var endpoints = List.of(Endpoint.parse(daemons.admin(2)), Endpoint.parse(daemons.admin(1)));
+            var cli = new CliRun(_ -> new HttpAdminClient(endpoints)).withRealTimeouts();
+            var waiting = CompletableFuture.supplyAsync(
+                    () -> cli.run("wait", "leader", "--timeout", "2m"), Thread::startVirtualThread);
+
+            // When
+            daemons.startVoters(directory, 1);
+
+            // Then
+            assertEquals(ExitCode.OK, waiting.join(), cli::err);
+        }
+    }
 
     @Test
     void aScriptCanStartAgainAfterEachOfItsLines() throws IOException {
