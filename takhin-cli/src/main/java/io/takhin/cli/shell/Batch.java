@@ -116,7 +116,9 @@ final class Batch {
 
     private void check(Item item) {
         session.problem(item.words(), console).ifPresent(problem -> {
-            throw bad(item.line(), problem);
+            throw bad(
+                    item.line(),
+                    item.words().contains("|") ? problem.withHint("pipes work only on a terminal") : problem);
         });
     }
 

@@ -37,6 +37,13 @@ class BatchTest {
     }
 
     @Test
+    void namesAPipeAsTheCause() throws IOException {
+        var cli = new CliRun(Replies.topics());
+        assertEquals(ExitCode.USAGE, cli.run("batch", file("topic list | wc -l\n")));
+        assertTrue(cli.err().contains("pipes work only on a terminal"), cli::err);
+    }
+
+    @Test
     void stopsAtTheFirstFailureAndReturnsItsCode() throws IOException {
         // Given
         var file = file("topic list -o name\ntopic delete orders\ntopic list\n");
