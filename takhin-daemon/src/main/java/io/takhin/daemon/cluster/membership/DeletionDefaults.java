@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares the topic defaults that delete records, which each node reads from its own configuration. A default applies
@@ -74,8 +75,10 @@ public final class DeletionDefaults {
 
     private boolean agreeOn(Set<String> names, TopicState topic) {
         var now = result;
+        // A node that has just caught up had older metadata at its last poll.
         return now.known
-                && now.disputed.values().keySet().stream()
+                && Stream.of(now.disputed, DisputedDefaults.in(metadata.control()))
+                        .flatMap(disputed -> disputed.values().keySet().stream())
                         .filter(names::contains)
                         .allMatch(name -> topic.configs().containsKey(name));
     }
