@@ -25,10 +25,10 @@ public final class DeletionDefaults {
 
     private final MetadataClient metadata;
     private final MemberMonitor monitor;
-    private volatile Result result = new Result(false, DisputedDefaults.NONE, false);
+    private volatile Result result = new Result(false, DisputedDefaults.NONE);
 
     /** {@code known} says whether a majority of the voters has answered. */
-    private record Result(boolean known, DisputedDefaults disputed, boolean hasFormerNodes) {}
+    private record Result(boolean known, DisputedDefaults disputed) {}
 
     public DeletionDefaults(MetadataClient metadata, MemberMonitor monitor) {
         this.metadata = metadata;
@@ -53,14 +53,10 @@ public final class DeletionDefaults {
                 .filter(other -> members.has(other.nodeId()))
                 .forEach(other -> reported.put(other.nodeId(), other.deletionDefaults()));
         var stored = DisputedDefaults.in(metadata.control());
-        stored.recording(reported).ifPresent(metadata::offerAsLeader);
+        stored.recording(reported, members::has).ifPresent(metadata::offerAsLeader);
         // Until a dispute is stored, only a majority's answers show it.
         long heard = members.voters().stream().filter(reported::containsKey).count();
-        var disputed = stored.with(reported);
-        result = new Result(
-                heard > members.voters().size() / 2,
-                disputed,
-                !disputed.ofFormerNodes(members::has).isEmpty());
+        result = new Result(heard > members.voters().size() / 2, stored.with(reported, members::has));
     }
 
     /** Whether the members agree on the retention of a topic. */
@@ -85,18 +81,20 @@ public final class DeletionDefaults {
 
     /** A problem for each disputed default. */
     public List<Health.Reason> problems() {
-        var now = result;
-        return now.disputed.values().entrySet().stream()
-                .map(config -> Problem.DEFAULTS_MISMATCH.reason(
-                        "the default of " + config.getKey() + " is "
-                                + config.getValue().entrySet().stream()
-                                        .map(node -> node.getValue() + " on node " + node.getKey())
-                                        .collect(Collectors.joining(", "))
-                                + "; it deletes no records meanwhile"
-                                + (now.hasFormerNodes
-                                        ? ". To ignore the nodes that have left, run takhin health --acknowledge"
-                                        : ""),
-                        List.of()))
+        return result.disputed.values().entrySet().stream()
+                .map(config ->
+                        Problem.DEFAULTS_MISMATCH.reason(describe(config.getKey(), config.getValue()), List.of()))
                 .toList();
+    }
+
+    private static String describe(String name, Map<Integer, String> nodes) {
+        var values = nodes.entrySet().stream()
+                .map(node -> node.getValue()
+                        + (node.getKey() < 0 ? " on a node that has left" : " on node " + node.getKey()))
+                .collect(Collectors.joining(", "));
+        var advice = nodes.keySet().stream().anyMatch(id -> id < 0)
+                ? ". To ignore the nodes that have left, run takhin health --acknowledge"
+                : "";
+        return "the default of " + name + " is " + values + "; it deletes no records meanwhile" + advice;
     }
 }

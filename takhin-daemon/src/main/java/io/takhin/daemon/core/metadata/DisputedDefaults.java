@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
@@ -12,7 +13,8 @@ import java.util.function.IntPredicate;
  * restarts, removals and recoveries. A dispute ends only when all its nodes agree; only an operator removes those that
  * have left.
  *
- * @param values the value on each node by its id, by topic config
+ * @param values the value on each node by its id, by topic config. Nodes that have left get negative numbers, because
+ *     their ids can be used again
  */
 public record DisputedDefaults(Map<String, Map<Integer, String>> values) {
 
@@ -31,19 +33,37 @@ public record DisputedDefaults(Map<String, Map<Integer, String>> values) {
     }
 
     /** The disputes after nodes have reported their defaults, given by node id. */
-    public DisputedDefaults with(Map<Integer, Map<String, String>> reported) {
+    public DisputedDefaults with(Map<Integer, Map<String, String>> reported, IntPredicate isMember) {
         var next = new TreeMap<String, Map<Integer, String>>();
-        values.forEach((name, nodes) -> next.put(name, new TreeMap<>(nodes)));
+        values.forEach((name, nodes) -> next.put(name, renumbered(nodes, isMember)));
         reported.forEach((id, defaults) -> defaults.forEach((name, value) ->
                 next.computeIfAbsent(name, _ -> new TreeMap<>()).put(id, value)));
         next.values().removeIf(nodes -> Set.copyOf(nodes.values()).size() == 1);
         return new DisputedDefaults(next);
     }
 
+    private static Map<Integer, String> renumbered(Map<Integer, String> nodes, IntPredicate isMember) {
+        var next = new TreeMap<Integer, String>();
+        var former = new TreeSet<String>();
+        nodes.forEach((id, value) -> {
+            if (isMember.test(id)) {
+                next.put(id, value);
+            } else {
+                former.add(value);
+            }
+        });
+        int number = 0;
+        for (var value : former) {
+            next.put(--number, value);
+        }
+        return next;
+    }
+
     /** The command that stores such reports; empty if they change nothing. */
-    public Optional<MetadataCommand.AlterNodeConfigs> recording(Map<Integer, Map<String, String>> reported) {
+    public Optional<MetadataCommand.AlterNodeConfigs> recording(
+            Map<Integer, Map<String, String>> reported, IntPredicate isMember) {
         var before = configs(_ -> true);
-        var set = with(reported).configs(_ -> true);
+        var set = with(reported, isMember).configs(_ -> true);
         var remove =
                 before.keySet().stream().filter(key -> !set.containsKey(key)).toList();
         set.entrySet().removeAll(before.entrySet());

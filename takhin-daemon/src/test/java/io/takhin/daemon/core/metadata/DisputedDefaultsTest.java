@@ -36,6 +36,10 @@ class DisputedDefaultsTest {
                 case 1 -> {
                     running.remove(id);
                     members.remove(id);
+                    // A later node with this id is another party.
+                    if (parties.containsKey(id)) {
+                        parties.put(100 + step, parties.remove(id));
+                    }
                 }
                 case 2 -> {
                     apply(new MetadataCommand.AlterNodeConfigs(
@@ -48,7 +52,7 @@ class DisputedDefaultsTest {
                             id, Map.of("retention.ms", random.nextInt(4) == 0 ? "1" : "-1", "retention.bytes", "-1"));
                 }
             }
-            stored().recording(running).ifPresent(this::apply);
+            stored().recording(running, members::contains).ifPresent(this::apply);
 
             // Then
             parties.putAll(running);
@@ -58,7 +62,9 @@ class DisputedDefaultsTest {
             assertEquals(
                     parties.isEmpty() ? Set.of() : Set.of("retention.ms"),
                     stored().values().keySet());
-            assertEquals(List.of(), stored().recording(running).stream().toList());
+            assertEquals(
+                    List.of(),
+                    stored().recording(running, members::contains).stream().toList());
             assertEquals(List.of(), image.control().nodeConfigs());
         }
     }
