@@ -36,7 +36,8 @@ public record HealthCommand(Clients clients) implements Command {
     private static final Option<Boolean> ACKNOWLEDGE = Option.flag(
             "--acknowledge",
             "acknowledge the log entries that the answering node has skipped, and its repaired replicas; after"
-                    + " a recovery, ask whether to resume deleting records");
+                    + " a recovery or the removal of a node with other topic defaults, ask whether to resume deleting"
+                    + " records");
 
     private static final Option<Boolean> DELETE_UNREADABLE = Option.flag(
             "--delete-unreadable",
