@@ -1,6 +1,8 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.port.ChangeOptions;
@@ -107,10 +109,23 @@ final class NodeProcess {
         RaftFixture.await("the end", Duration.ofSeconds(170), () -> Files.exists(directory.resolve("sync")));
         for (var partition : topic.partitions().toList()) {
             // After this linearizable lookup, the replica has all acknowledged records.
-            Records.done(backend.offsetAt(partition, new OffsetQuery.Latest(Isolation.READ_UNCOMMITTED)));
+            RaftFixture.await(partition + " is online", Duration.ofSeconds(30), () -> lookUp(partition));
         }
         say("synced");
         RaftFixture.await("termination", Duration.ofSeconds(170), () -> false);
+    }
+
+    /** False while the replica is offline: it returns a few seconds after its disk has space again. */
+    private boolean lookUp(PartitionId partition) {
+        var end = backend.offsetAt(partition, new OffsetQuery.Latest(Isolation.READ_UNCOMMITTED))
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
+        if (end instanceof Outcome.Rejected<?>(var rejection)
+                && rejection.reason() == Rejection.Reason.STORAGE_FAILED) {
+            return false;
+        }
+        Records.done(end);
+        return true;
     }
 
     private void awaitReady() {
