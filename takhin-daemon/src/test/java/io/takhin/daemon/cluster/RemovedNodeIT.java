@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.member.NodeAdd;
@@ -7,6 +8,7 @@ import io.takhin.common.admin.member.NodeRemove;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.membership.JoinListener;
 import io.takhin.daemon.cluster.membership.NodeStatus;
+import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
@@ -14,9 +16,11 @@ import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.peer.PeerGate;
 import io.takhin.raft.peer.PeerPort;
+import io.takhin.raft.peer.RecoveryEpoch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -84,6 +88,38 @@ class RemovedNodeIT {
 
             // Then
             adding.get(RaftCluster.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            cluster.awaitReady();
+        }
+    }
+
+    @Test
+    void itsRemovalDoesNotStopALaterNodeWithItsId() throws Exception {
+        try (var cluster = RaftCluster.start(directory, 3, 1)) {
+            // Given: a new node 3 was asked to join, which the members have not applied yet
+            cluster.stop(3);
+            cluster.node(1).admin().remove(new NodeRemove.Request("3", null, false), RaftCluster.AWAIT_TIMEOUT);
+            var empty = directory.resolve("empty");
+            NodeIdentity.fresh(3, RaftFixture.CLUSTER_ID, 0, List.of(), NodeIdentity.Stage.MEMBER)
+                    .joined(
+                            RecoveryEpoch.FIRST,
+                            cluster.node(1).localRaftGroups().metadata().membershipIndex())
+                    .write(empty);
+
+            // When: it has the first configuration, and learns theirs
+            var node = cluster.startNode(3, cluster.address(3), empty);
+            RaftFixture.await(
+                    "node 3 has the status of the members",
+                    RaftCluster.AWAIT_TIMEOUT,
+                    () -> node.cluster().nodes().stream()
+                                    .filter(ClusterView.Node::alive)
+                                    .count()
+                            == 3);
+            cluster.node(1)
+                    .admin()
+                    .add(new NodeAdd.Request("3", cluster.address(3), false, false, false), RaftCluster.AWAIT_TIMEOUT);
+
+            // Then
+            assertFalse(Files.exists(empty.resolve("removed.json")));
             cluster.awaitReady();
         }
     }

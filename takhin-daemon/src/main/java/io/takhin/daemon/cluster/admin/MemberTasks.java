@@ -127,7 +127,8 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.lag = new FollowerLag(groups);
         this.applyLag = new ApplyLag(groups);
         this.lostEntries = new LostEntries(groups, peers, options.directory());
-        this.removal = new RemovalDetector(groups.metadata(), options, ids.epoch(), ports.faults()::removed);
+        this.removal = new RemovalDetector(
+                groups.metadata(), options, ids.epoch(), registry.self().joinedIndex(), ports.faults()::removed);
         this.monitor =
                 new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
         this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);

@@ -75,10 +75,12 @@ record OwnStatus(
 
     /** The members that this node knows. */
     NodeStatus.Configuration configuration() {
+        // Read first: with the index of a later change, these members would tell a new node that it was removed.
+        long index = groups.metadata().membershipIndex();
         var known =
                 groups.metadata().membership().withoutVotes(groups.metadata().standbys());
         return new NodeStatus.Configuration(
-                groups.metadata().membershipIndex(),
+                index,
                 groups.metadata().isMembershipApplied(),
                 known.voters().stream().map(voter -> voter.id()).toList(),
                 known.learners().stream().map(learner -> learner.id()).toList(),

@@ -24,6 +24,7 @@ public final class RemovalDetector {
 
     private final RaftGroupMember<?> metadata;
     private final RecoveryEpoch epoch;
+    private final long joinedIndex;
     private final RaftOptions options;
     private final Consumer<String> end;
 
@@ -40,9 +41,19 @@ public final class RemovalDetector {
 
     private volatile boolean checked;
 
-    /** Monitors a node; {@code end} shuts it down and receives the cluster id. */
+    /**
+     * Monitors a node.
+     *
+     * @param joinedIndex the index of the last configuration before the node was added, 0 for an initial voter
+     * @param end shuts the node down, and receives the cluster id
+     */
     public RemovalDetector(
-            RaftGroupMember<?> metadata, RaftOptions options, RecoveryEpoch epoch, Consumer<String> end) {
+            RaftGroupMember<?> metadata,
+            RaftOptions options,
+            RecoveryEpoch epoch,
+            long joinedIndex,
+            Consumer<String> end) {
+        this.joinedIndex = joinedIndex;
         this.epoch = epoch;
         this.identifiedNanos = metadata.time().nanoTime() - IDENTIFY_INTERVAL_NANOS;
         this.metadata = metadata;
@@ -70,9 +81,10 @@ public final class RemovalDetector {
                 && theirs.applied()
                 && !theirs.voters().isEmpty()
                 && !theirs.has(options.nodeId())
+                // A new node replays the configurations of an earlier node with its id, and that one's removal.
+                && theirs.index() > joinedIndex
                 && theirs.index() >= metadata.membershipIndex()) {
             // A node that was not emptied has replicas of data groups, which may have lost their majority with it.
-
             leave(
                     theirs.index(),
                     theirs.emptied().contains(options.nodeId())
