@@ -52,7 +52,7 @@ _takhin_options() {
     'group seek') REPLY='--to --shift-by --topic --partition --share --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'group delete') REPLY='--if-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster info') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
-    'health') REPLY='--min-tolerance --strict --acknowledge --delete-unreadable --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'health') REPLY='--min-tolerance --strict --acknowledge --delete-unreadable --accept-defaults --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster verify') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster upgrade') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster balance') REPLY='--dry-run --stop --data-groups --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;

@@ -526,8 +526,9 @@ _takhin_options() {
       reply=(
         '--min-tolerance:also fail if the cluster can'\''t lose N more voters'
         '--strict:also fail if there are warnings'
-        '--acknowledge:acknowledge the log entries that the answering node has skipped, and its repaired replicas; after a recovery or the removal of a node with other topic defaults, ask whether to resume deleting records'
+        '--acknowledge:acknowledge the log entries that the answering node has skipped, and its repaired replicas; after a recovery, ask whether to resume deleting records'
         '--delete-unreadable:the same, and delete the records of consumer groups and transactions that the node can'\''t read; their earlier state, which is in use, is lost'
+        '--accept-defaults:let the topic defaults of the members delete records, although nodes that have left had others'
         '--watch:repeat it every 2s until Ctrl-C'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

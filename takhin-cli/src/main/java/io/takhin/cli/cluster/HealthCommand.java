@@ -36,8 +36,11 @@ public record HealthCommand(Clients clients) implements Command {
     private static final Option<Boolean> ACKNOWLEDGE = Option.flag(
             "--acknowledge",
             "acknowledge the log entries that the answering node has skipped, and its repaired replicas; after"
-                    + " a recovery or the removal of a node with other topic defaults, ask whether to resume deleting"
-                    + " records");
+                    + " a recovery, ask whether to resume deleting records");
+
+    private static final Option<Boolean> ACCEPT_DEFAULTS = Option.flag(
+            "--accept-defaults",
+            "let the topic defaults of the members delete records, although nodes that have left had others");
 
     private static final Option<Boolean> DELETE_UNREADABLE = Option.flag(
             "--delete-unreadable",
@@ -64,7 +67,7 @@ public record HealthCommand(Clients clients) implements Command {
                         + " client at its advertised addresses; probe-failed names what a client can't do.")
                 .details("Warnings, such as a replica that was repaired, change the exit code only with --strict."
                         + " docs/problems.md lists all codes.")
-                .options(MIN_TOLERANCE, STRICT, ACKNOWLEDGE, DELETE_UNREADABLE)
+                .options(MIN_TOLERANCE, STRICT, ACKNOWLEDGE, DELETE_UNREADABLE, ACCEPT_DEFAULTS)
                 .exits(ExitCode.REFUSED, ExitCode.CONDITION_FALSE)
                 .example("takhin health --min-tolerance 1", "before a rolling restart: can one node be down?")
                 .example("takhin health --strict -o json | jq -r '.reasons[].code'", "what is wrong, for scripts")
@@ -74,6 +77,9 @@ public record HealthCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
+        if (invocation.get(ACCEPT_DEFAULTS)) {
+            invocation.confirm("Ignore the topic defaults of nodes that have left? That can delete records.");
+        }
         boolean delete = invocation.get(DELETE_UNREADABLE);
         if (delete || invocation.get(ACKNOWLEDGE)) {
             var problems = clients.call(invocation, AdminMethods.HEALTH, new Health.Request())
@@ -81,11 +87,14 @@ public record HealthCommand(Clients clients) implements Command {
             if (problems.stream()
                     .anyMatch(reason -> reason.is(Problem.DELETION_PAUSED) || reason.is(Problem.COPIES_KEPT))) {
                 invocation.confirm("Resume deleting, also the topics and replicas that the recovery has given up?");
-            } else if (problems.stream().anyMatch(reason -> reason.is(Problem.DEFAULTS_MISMATCH))) {
-                invocation.confirm("Ignore the topic defaults of nodes that have left? That can delete records.");
             }
             clients.call(
-                    invocation, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(delete ? true : null));
+                    invocation,
+                    AdminMethods.HEALTH_ACKNOWLEDGE,
+                    new HealthAcknowledge.Request(delete ? true : null, null));
+        }
+        if (invocation.get(ACCEPT_DEFAULTS)) {
+            clients.call(invocation, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, true));
         }
         var health = checked(
                 clients.call(invocation, AdminMethods.HEALTH, new Health.Request()), invocation.get(MIN_TOLERANCE));

@@ -1,6 +1,7 @@
 package io.takhin.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
@@ -60,13 +61,16 @@ class TopicDefaultsIT {
         run("remove-server 1 --yes");
         daemons.kill(2);
         daemons.startRestored(2, directory.resolve("node-2"));
+        daemons.cli(node).run("health", "--acknowledge", "--yes");
         run("produce own");
 
         // Then
         awaitEmpty("own");
-        assertEquals(ExitCode.REFUSED, daemons.cli(node).run("health", "--acknowledge"));
+        assertEquals(ExitCode.REFUSED, daemons.cli(node).run("health", "--accept-defaults"));
         assertEquals("a\n", run("consume orders --to end"));
-        daemons.cli(node).run("health", "--acknowledge", "--yes");
+        var accepted = daemons.cli(node);
+        accepted.run("health", "--accept-defaults", "--yes");
+        assertFalse(accepted.out().contains("defaults-mismatch"), accepted::out);
         awaitEmpty("orders");
     }
 

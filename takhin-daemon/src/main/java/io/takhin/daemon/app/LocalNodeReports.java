@@ -77,15 +77,19 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
 
     @Override
     public int acknowledge(boolean deleteUnreadable) {
-        var formerDefaults = DisputedDefaults.in(state.metadata().control())
-                .ofFormerNodes(id -> state.cluster().nodes().stream().anyMatch(node -> node.id() == id));
-        // Every recovery ends with an acknowledgement, which must not also choose between defaults.
         if (DeletionPause.keepsCopies(state.metadata())) {
             remove(ClusterControl.DELETION_PAUSE, DeletionPause.CONFIGS);
-        } else if (!formerDefaults.isEmpty()) {
-            remove(ClusterControl.DISPUTED_DEFAULTS, formerDefaults);
         }
         return faults.acknowledge(deleteUnreadable);
+    }
+
+    @Override
+    public void acceptDefaults() {
+        var former = DisputedDefaults.in(state.metadata().control())
+                .ofFormerNodes(id -> state.cluster().nodes().stream().anyMatch(node -> node.id() == id));
+        if (!former.isEmpty()) {
+            remove(ClusterControl.DISPUTED_DEFAULTS, former);
+        }
     }
 
     private void remove(String key, List<String> configs) {

@@ -18,6 +18,9 @@ public interface NodeReports {
      */
     int acknowledge(boolean deleteUnreadable);
 
+    /** Gives up the topic defaults of nodes that have left, so that those of the members can delete records. */
+    void acceptDefaults();
+
     /** Problems of the node below the backend, such as an I/O error. */
     List<Health.Reason> faults();
 

@@ -14,6 +14,9 @@ import java.util.List;
 final class FakeReports implements NodeReports {
 
     @Override
+    public void acceptDefaults() {}
+
+    @Override
     public int acknowledge(boolean deleteUnreadable) {
         return 0;
     }

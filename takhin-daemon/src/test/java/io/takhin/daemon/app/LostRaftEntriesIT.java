@@ -372,7 +372,7 @@ class LostRaftEntriesIT {
         assertEquals(leaders, cluster.leaders(1));
         writes.assertPresent(0, 1);
         awaitProblem("raft-file-damaged", segment.toString());
-        cluster.call(3, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
+        cluster.call(3, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null));
         cluster.awaitHealthy();
         cluster.stop(1);
         cluster.lead(3);

@@ -13,7 +13,12 @@ public final class HealthAcknowledge {
             @Doc("Whether to delete the records that the node's coordinators can't read as well. The state that was"
                     + " in use instead of them is lost.")
             @Nullable
-            Boolean deleteUnreadable) {}
+            Boolean deleteUnreadable,
+
+            @Doc("Whether to give up the topic defaults of nodes that have left, instead of acknowledging anything"
+                    + " else. The defaults of the members can then delete records.")
+            @Nullable
+            Boolean acceptDefaults) {}
 
     @Doc("What the answering node no longer reports.")
     public record Reply(

@@ -64,7 +64,8 @@ public enum Problem {
             Subject.NODE,
             Effect.WARNING,
             "Nodes have different defaults for retention or compaction, which pause for the topics that use them.",
-            "Give all nodes the same topics.configs."),
+            "Give all nodes the same topics.configs. To ignore nodes that have left, run takhin health"
+                    + " --accept-defaults."),
     RESOURCES_LOW(
             Subject.NODE,
             Effect.WARNING,

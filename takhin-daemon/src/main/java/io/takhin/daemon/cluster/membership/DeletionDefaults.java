@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,10 +26,10 @@ public final class DeletionDefaults {
 
     private final MetadataClient metadata;
     private final MemberMonitor monitor;
-    private volatile Result result = new Result(false, DisputedDefaults.NONE);
+    private volatile Result result = new Result(false, Map.of(), _ -> true);
 
     /** {@code known} says whether a majority of the voters has answered. */
-    private record Result(boolean known, DisputedDefaults disputed) {}
+    private record Result(boolean known, Map<Integer, Map<String, String>> reported, IntPredicate isMember) {}
 
     public DeletionDefaults(MetadataClient metadata, MemberMonitor monitor) {
         this.metadata = metadata;
@@ -52,11 +53,10 @@ public final class DeletionDefaults {
         monitor.statuses().stream()
                 .filter(other -> members.has(other.nodeId()))
                 .forEach(other -> reported.put(other.nodeId(), other.deletionDefaults()));
-        var stored = DisputedDefaults.in(metadata.control());
-        stored.recording(reported, members::has).ifPresent(metadata::offerAsLeader);
+        stored().recording(reported, members::has).ifPresent(metadata::offerAsLeader);
         // Until a dispute is stored, only a majority's answers show it.
         long heard = members.voters().stream().filter(reported::containsKey).count();
-        result = new Result(heard > members.voters().size() / 2, stored.with(reported, members::has));
+        result = new Result(heard > members.voters().size() / 2, reported, members::has);
     }
 
     /** Whether the members agree on the retention of a topic. */
@@ -71,17 +71,25 @@ public final class DeletionDefaults {
 
     private boolean agreeOn(Set<String> names, TopicState topic) {
         var now = result;
-        // A node that has just caught up had older metadata at its last poll.
         return now.known
-                && Stream.of(now.disputed, DisputedDefaults.in(metadata.control()))
+                && Stream.of(disputed(now), stored())
                         .flatMap(disputed -> disputed.values().keySet().stream())
                         .filter(names::contains)
                         .allMatch(name -> topic.configs().containsKey(name));
     }
 
+    /** The metadata is read anew, because it may have changed since the last poll. */
+    private DisputedDefaults disputed(Result polled) {
+        return stored().with(polled.reported, polled.isMember);
+    }
+
+    private DisputedDefaults stored() {
+        return DisputedDefaults.in(metadata.control());
+    }
+
     /** A problem for each disputed default. */
     public List<Health.Reason> problems() {
-        return result.disputed.values().entrySet().stream()
+        return disputed(result).values().entrySet().stream()
                 .map(config ->
                         Problem.DEFAULTS_MISMATCH.reason(describe(config.getKey(), config.getValue()), List.of()))
                 .toList();
@@ -92,9 +100,6 @@ public final class DeletionDefaults {
                 .map(node -> node.getValue()
                         + (node.getKey() < 0 ? " on a node that has left" : " on node " + node.getKey()))
                 .collect(Collectors.joining(", "));
-        var advice = nodes.keySet().stream().anyMatch(id -> id < 0)
-                ? ". To ignore the nodes that have left, run takhin health --acknowledge"
-                : "";
-        return "the default of " + name + " is " + values + "; it deletes no records meanwhile" + advice;
+        return "the default of " + name + " is " + values + "; it deletes no records meanwhile";
     }
 }

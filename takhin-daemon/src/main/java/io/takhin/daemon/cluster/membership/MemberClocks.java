@@ -193,9 +193,9 @@ public final class MemberClocks {
         var voters = group.voters();
         if (lacksVoters(voters) && clock.isDisputed()) {
             return List.of(Problem.CLOCK_SKEW.reason(
-                    "its clock differed from that of a node that has left, so nothing expires by age or is compacted,"
-                            + " and no record gets an append time. When the clock is right, add voters or delete "
-                            + doubtFile,
+                    "its clock differed from that of a node that has left, so it compacts nothing, and in the"
+                            + " partitions that it leads nothing expires by age or gets an append time. When the"
+                            + " clock is right, add voters or delete " + doubtFile,
                     List.of()));
         }
         var majorityMs = majorityMs();
@@ -209,8 +209,8 @@ public final class MemberClocks {
                                         skewMs > 0 ? "ahead of" : "behind",
                                         majorityMs.isPresent()
                                                 ? majorityName(voters)
-                                                : "another node, so nothing is compacted, and no record gets an append"
-                                                        + " time"),
+                                                : "another node, so it compacts nothing, and gives no record an"
+                                                        + " append time"),
                         List.of()))
                 .toList();
     }

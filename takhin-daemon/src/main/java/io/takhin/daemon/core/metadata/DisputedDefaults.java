@@ -18,9 +18,6 @@ import java.util.function.IntPredicate;
  */
 public record DisputedDefaults(Map<String, Map<Integer, String>> values) {
 
-    /** No dispute. */
-    public static final DisputedDefaults NONE = new DisputedDefaults(Map.of());
-
     /** The disputes that the metadata has. */
     public static DisputedDefaults in(ClusterControl control) {
         var values = new TreeMap<String, Map<Integer, String>>();
