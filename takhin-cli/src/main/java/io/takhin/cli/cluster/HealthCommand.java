@@ -77,9 +77,7 @@ public record HealthCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        if (invocation.get(ACCEPT_DEFAULTS)) {
-            invocation.confirm("Ignore the topic defaults of nodes that have left? That can delete records.");
-        }
+        boolean accept = invocation.get(ACCEPT_DEFAULTS) && confirmDefaults(invocation);
         boolean delete = invocation.get(DELETE_UNREADABLE);
         if (delete || invocation.get(ACKNOWLEDGE)) {
             var problems = clients.call(invocation, AdminMethods.HEALTH, new Health.Request())
@@ -93,7 +91,7 @@ public record HealthCommand(Clients clients) implements Command {
                     AdminMethods.HEALTH_ACKNOWLEDGE,
                     new HealthAcknowledge.Request(delete ? true : null, null));
         }
-        if (invocation.get(ACCEPT_DEFAULTS)) {
+        if (accept) {
             clients.call(invocation, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, true));
         }
         var health = checked(
@@ -107,6 +105,20 @@ public record HealthCommand(Clients clients) implements Command {
             throw TakhinException.of(
                     ErrorCode.CONDITION_FALSE, "the cluster is unhealthy" + (codes.isEmpty() ? "" : ": " + codes));
         }
+    }
+
+    /** Shows the defaults that differ, and asks; false if there are none. */
+    private boolean confirmDefaults(Invocation invocation) throws IOException, InterruptedException {
+        var differences = clients.call(invocation, AdminMethods.HEALTH, new Health.Request()).problems().stream()
+                .filter(reason -> reason.is(Problem.DEFAULTS_MISMATCH))
+                .toList();
+        if (differences.isEmpty()) {
+            invocation.note("no topic defaults differ, so nothing is changed");
+            return false;
+        }
+        differences.forEach(reason -> invocation.note("until now, " + reason.message()));
+        invocation.confirm("Ignore the topic defaults of nodes that have left? That can delete records.");
+        return true;
     }
 
     /** The result including the required tolerance. */

@@ -39,7 +39,7 @@ final class RecoveryText {
                             + " them");
         }
         damaged.forEach(partition -> lines.add(partition.topic() + "-" + partition.partition()
-                + ": has no intact replica, and continues " + loss(partition.loss())));
+                + ": has no intact replica, and continues with what is left, " + loss(partition.loss())));
         return lines;
     }
 

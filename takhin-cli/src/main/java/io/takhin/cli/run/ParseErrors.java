@@ -84,7 +84,7 @@ record ParseErrors(Catalogue catalogue) {
                 .distinct()
                 .toList();
         return failure(
-                "unknown command \"" + word + "\"",
+                "unknown command \"" + prefix + word + "\"",
                 "takhin " + prefix + "--help",
                 ForeignCommands.meant(
                                 Stream.concat(path.stream(), words.stream()).toList())

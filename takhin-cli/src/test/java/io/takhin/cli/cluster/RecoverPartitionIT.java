@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoverPartitionIT {
 
     private static final int RECORDS = 5;
-    private static final String LOSS = "orders-0: has no intact replica, and continues losing 1 offset (2)\n";
+    private static final String LOSS =
+            "orders-0: has no intact replica, and continues with what is left, losing 1 offset (2)\n";
 
     @TempDir
     private Path directory;

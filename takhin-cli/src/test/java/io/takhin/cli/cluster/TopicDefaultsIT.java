@@ -70,8 +70,12 @@ class TopicDefaultsIT {
         assertEquals("a\n", run("consume orders --to end"));
         var accepted = daemons.cli(node);
         accepted.run("health", "--accept-defaults", "--yes");
+        assertTrue(accepted.err().contains("604800000 on a node that has left"), accepted::err);
         assertFalse(accepted.out().contains("defaults-mismatch"), accepted::out);
         awaitEmpty("orders");
+        var repeated = daemons.cli(node);
+        repeated.run("health", "--accept-defaults");
+        assertTrue(repeated.err().contains("nothing is changed"), repeated::err);
     }
 
     private void awaitEmpty(String topic) throws InterruptedException {

@@ -40,21 +40,22 @@ class CommandLineTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "topic cre orders|unknown command \"cre\"; did you mean create? see: takhin topic --help",
-                "topic consume orders|unknown command \"consume\"; did you mean takhin consume? see: takhin topic"
+                "topic cre orders|unknown command \"topic cre\"; did you mean create? see: takhin topic --help",
+                "topic consume orders|unknown command \"topic consume\"; did you mean takhin consume? see: takhin topic"
                         + " --help",
-                "security user list|unknown command \"user\"; did you mean takhin user? see: takhin security --help",
+                "security user list|unknown command \"security user\"; did you mean takhin user? see: takhin security"
+                        + " --help",
                 "passwd bob|unknown command \"passwd\"; did you mean takhin user passwd? see: takhin --help",
                 "seq 10|unknown command \"seq\"; see: takhin --help",
                 "topicc list|unknown command \"topicc\"; did you mean topic? see: takhin --help",
                 "ls|unknown command \"ls\"; did you mean takhin topic list? see: takhin --help",
                 "get topics|unknown command \"get\"; did you mean takhin topic describe or takhin group describe?"
                         + " see: takhin --help",
-                "topic ls|unknown command \"ls\"; did you mean list? see: takhin topic --help",
-                "topic rm orders|unknown command \"rm\"; did you mean delete? see: takhin topic --help",
-                "context rm dev|unknown command \"rm\"; did you mean remove? see: takhin context --help",
+                "topic ls|unknown command \"topic ls\"; did you mean list? see: takhin topic --help",
+                "topic rm orders|unknown command \"topic rm\"; did you mean delete? see: takhin topic --help",
+                "context rm dev|unknown command \"context rm\"; did you mean remove? see: takhin context --help",
                 "nonsense --help|unknown command \"nonsense\"; see: takhin --help",
-                "topic nonsense --help|unknown command \"nonsense\"; see: takhin topic --help",
+                "topic nonsense --help|unknown command \"topic nonsense\"; see: takhin topic --help",
                 "--help topicc|unknown command \"topicc\"; did you mean topic? see: takhin --help",
                 "xyzzy|unknown command \"xyzzy\"; see: takhin --help",
                 "topic list --int|unknown option --int; did you mean --internal? see: takhin topic list --help",
