@@ -63,6 +63,7 @@ public final class DataGroup implements ClusterMachine {
     private final AtomicLong snapshottedAdoptions = new AtomicLong();
 
     private volatile long adoptedIndex = -1;
+    private final AtomicLong droppedMetadataIndex = new AtomicLong(-1);
 
     /** Used by the thread that applies entries. */
     private ByteBuffer copy = ByteBuffer.allocate(0);
@@ -154,6 +155,8 @@ public final class DataGroup implements ClusterMachine {
         if (applied.fault() != null) {
             faults.entrySkipped("data-" + image.group(), index, applied.fault());
         }
+        // Before the image, so that whoever finds a topic missing also finds the reason.
+        applied.effects().forEach(this::noteDrop);
         image = applied.image();
         long before = adoptions.get();
         applied.effects().forEach(this::carryOut);
@@ -180,6 +183,12 @@ public final class DataGroup implements ClusterMachine {
             copy = ByteBuffer.allocateDirect(2 * Integer.highestOneBit(bytes - 1));
         }
         return copy.clear().put(entry).flip();
+    }
+
+    private void noteDrop(LogEffect effect) {
+        if (effect instanceof LogEffect.Drop drop) {
+            droppedMetadataIndex.accumulateAndGet(drop.metadataIndex(), Math::max);
+        }
     }
 
     private void place(TopicState topic) {
@@ -211,7 +220,7 @@ public final class DataGroup implements ClusterMachine {
                     replicas.run(id, log -> LogEffects.refuseLost(log, image.partition(id)));
                 }
             }
-            case LogEffect.Drop(var topic) -> {
+            case LogEffect.Drop(var topic, var _) -> {
                 replicas.drop(image.group(), topic);
                 image.partitionsOf(topic).forEach(signals::fire);
                 image.partitionsOf(topic).forEach(writes::forget);
@@ -286,6 +295,11 @@ public final class DataGroup implements ClusterMachine {
     /** The last entry with a handover that this process has applied, -1 for none. Thread-safe. */
     public long adoptedIndex() {
         return adoptedIndex;
+    }
+
+    /** The highest metadata index for which this process has dropped a topic, -1 for none. Thread-safe. */
+    public long droppedMetadataIndex() {
+        return droppedMetadataIndex.get();
     }
 
     private Set<PartitionId> offline() {

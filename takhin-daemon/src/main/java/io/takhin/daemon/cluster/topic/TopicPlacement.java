@@ -96,6 +96,12 @@ public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, St
         var commands = TopicUpdates.missing(
                 metadata.image(), metadata.index(), group.machine().image(), version);
 
+        // Older metadata may still have a topic that was dropped, which would return without its records.
+        if (MetadataIndex.of(metadata.image(), metadata.index())
+                < group.machine().droppedMetadataIndex()) {
+            return false;
+        }
+
         // A failed command is proposed again by the next run.
         commands.forEach(command -> {
             var _ = group.client().command(DataGroup.toBytes(command), TIMEOUT);

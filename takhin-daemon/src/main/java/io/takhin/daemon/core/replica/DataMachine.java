@@ -192,7 +192,7 @@ public final class DataMachine {
                 yield placed.isPresent()
                         ? done(
                                 image.without(id),
-                                List.of(new LogEffect.Drop(placed.get().topic())),
+                                List.of(new LogEffect.Drop(placed.get().topic(), metadataIndex)),
                                 CommandReply.value(0, index))
                         : done(image, List.of(), CommandReply.value(0, index));
             }

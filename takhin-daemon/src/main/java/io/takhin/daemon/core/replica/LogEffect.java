@@ -11,8 +11,8 @@ public sealed interface LogEffect {
     /** Opens this group's partitions of a topic, or updates its configs. */
     record Place(TopicState topic) implements LogEffect {}
 
-    /** Closes a topic. */
-    record Drop(TopicState topic) implements LogEffect {}
+    /** Closes a topic that the metadata lacks at an index. */
+    record Drop(TopicState topic, long metadataIndex) implements LogEffect {}
 
     /** Continues partitions that another data group has released. Their logs may be on this node. */
     record Adopt(TopicState topic, List<PartitionId> partitions) implements LogEffect {
