@@ -39,9 +39,10 @@ class RepeatedRecoveriesTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void readersContinueAfterTheLastRecordThatIsLeft() {
-        Seeds.byDefault(1, 3).forEach(seed -> {
+        var seeds = Seeds.byDefault(1, 3);
+        seeds.forEach(seed -> {
             cluster = new SimulatedCluster(
-                    new EventLoop(seed, false), directory.resolve("seed-" + seed), PlantedBug.NONE);
+                    new EventLoop(seed, seeds.count() == 1), directory.resolve("seed-" + seed), PlantedBug.NONE);
             random = cluster.loop().random();
             commands = new Commands(cluster);
             clients = new Clients(cluster);
