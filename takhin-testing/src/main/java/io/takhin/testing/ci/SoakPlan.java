@@ -36,6 +36,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("OutdatedMetadataTest#allPartitions*", "seeds=5"),
             simulation("RepeatedRecoveriesTest", "seeds=10"),
             simulation("LaggingHandoversTest#noStart*", "seeds=10"),
+            simulation("ForgottenHandoversTest", "seeds=30"),
             simulation("LastCopiesTest", "seeds=20"),
             simulation("WrongClocksTest", "seeds=10"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),

@@ -302,6 +302,11 @@ public final class DataGroup implements ClusterMachine {
         return droppedMetadataIndex.get();
     }
 
+    /** The image of the newest snapshot on disk. Thread-safe. */
+    public DataGroupImage snapshotted() {
+        return snapshotted;
+    }
+
     private Set<PartitionId> offline() {
         return replicas.noneOffline()
                 ? Set.of()

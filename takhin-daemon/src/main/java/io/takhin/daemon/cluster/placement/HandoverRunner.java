@@ -122,9 +122,13 @@ public record HandoverRunner(DataGroups groups) {
             found = found.with(topic, 0);
         }
 
-        var replicas = new ArrayList<>(List.of(groups.survivorState(lost.group(), node)));
+        // After a restart, a lost data group has applied nothing beyond its snapshot. Handovers go to higher numbers,
+        // so in this order each finds the records that it has taken over.
+        var replicas = new ArrayList<DataGroupImage>();
         for (int group = 0; group < metadata.dataGroups(); group++) {
-            if (group != lost.group() && group != step.to()) {
+            if (isSurvivor(node, group, metadata)) {
+                replicas.add(groups.survivorState(group, node));
+            } else if (group != step.to()) {
                 groups.snapshotState(group, node).ifPresent(replicas::add);
             }
         }
@@ -139,6 +143,13 @@ public record HandoverRunner(DataGroups groups) {
         return step.parts().stream()
                 .map(part -> DataSnapshot.partitions(recovered, part))
                 .toList();
+    }
+
+    private static boolean isSurvivor(int node, int group, MetadataImage metadata) {
+        return metadata.control()
+                .placed(group)
+                .filter(placement -> placement.isGivenUp() && placement.has(node))
+                .isPresent();
     }
 
     private List<List<DataSnapshot.Topic>> releasedStates(HandoverStep step, MetadataImage metadata, long logIndex)

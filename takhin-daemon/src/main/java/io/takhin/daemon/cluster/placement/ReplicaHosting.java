@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.RaftGroupStore;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.MemberSteps;
+import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
@@ -193,8 +194,9 @@ public final class ReplicaHosting {
     }
 
     /**
-     * Whether a replica has a partition that another data group has taken over without this node, and that group has no
-     * leader now. If it has lost its majority, its recovery needs these records.
+     * Whether a replica has a partition that another data group has taken over without this node, or got back by a
+     * recovery of the metadata, and that group has no leader now. If it has lost its majority, its recovery needs these
+     * records.
      */
     private boolean hasLastCopy(DataGroupMember member) {
         var image = groups.image();
@@ -213,9 +215,20 @@ public final class ReplicaHosting {
                                                         .leader(next.group())
                                                         .isEmpty()))
                                 .filter(next -> groups.data(next.group())
-                                        .filter(here -> here.machine().image().has(id))
+                                        .filter(here -> supersedes(here, member, id))
                                         .isEmpty())
                                 .isPresent());
+    }
+
+    /** A recovery can't read a replica that has stopped, so that one need not be older. */
+    private static boolean supersedes(DataGroupMember one, DataGroupMember other, PartitionId id) {
+        if (other.isStopped()) {
+            return one.machine().image().has(id);
+        }
+        return DataGroupImage.newest(
+                        List.of(one.machine().image(), other.machine().image()), id)
+                .filter(newest -> newest.group() == one.number())
+                .isPresent();
     }
 
     /** A data group that is still in use leaves the logs that a lagging replica needs to {@link LeftoverRemoval}. */

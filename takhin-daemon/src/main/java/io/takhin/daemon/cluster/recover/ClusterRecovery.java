@@ -273,7 +273,12 @@ public record ClusterRecovery(
                                 new RecoveryQuery.EndOffsets(number, ids),
                                 RecoveryAnswers.EndOffsets.class)
                         .offsets();
-        var copies = copies(planner, lost, ids);
+        var copies = copies(planner.withoutReplica(lost), ids);
+        // The survivor can have the log of a partition that it has handed over to a data group which it never got.
+        var unused = copies(survivor.filter(_ -> offsets.contains(0L)).stream().toList(), ids);
+        IntStream.range(0, ids.size())
+                .filter(n -> offsets.get(n) == 0)
+                .forEach(n -> copies.get(n).addAll(unused.get(n)));
         return IntStream.range(0, ids.size())
                 .mapToObj(n -> new PartitionEnd(
                         partitions.get(n).topic(),
@@ -284,13 +289,12 @@ public record ClusterRecovery(
                 .toList();
     }
 
-    /** For each partition, the records on survivors that are not replicas of its data group. */
-    private List<List<ClusterRecover.Copy>> copies(
-            RecoveryPlanner planner, RecoveryPlanner.Lost lost, List<PartitionId> ids) throws IOException {
+    /** For each partition, the directories with its records on some nodes. */
+    private List<List<ClusterRecover.Copy>> copies(List<NodeSurvey> nodes, List<PartitionId> ids) throws IOException {
         var copies = ids.stream()
                 .<List<ClusterRecover.Copy>>map(_ -> new ArrayList<>())
                 .toList();
-        for (var node : planner.withoutReplica(lost)) {
+        for (var node : nodes) {
             var found = surveys.query(node.node(), new RecoveryQuery.Copies(ids), RecoveryAnswers.Copies.class)
                     .directories();
             for (int n = 0; n < ids.size(); n++) {

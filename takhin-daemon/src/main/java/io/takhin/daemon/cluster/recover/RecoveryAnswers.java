@@ -23,6 +23,7 @@ import io.takhin.raft.RaftMember;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.peer.PeerIdentity;
+import io.takhin.raft.peer.PeerNotReadyException;
 import io.takhin.raft.peer.RecoveryEpoch;
 import java.io.IOException;
 import java.time.Duration;
@@ -237,21 +238,47 @@ public final class RecoveryAnswers {
                 .toList());
     }
 
+    /** Two states of a data group: the recovery gets the first one, the second one, or one between them. */
+    private record States(DataGroupImage earliest, DataGroupImage latest) {}
+
+    /**
+     * The whole log of the lost data group is applied. Of another one only the snapshot is certain, because the node
+     * may restart, and only if its log does not hand the partition over again.
+     */
     private EndOffsets endOffsets(int number, List<PartitionId> partitions) {
-        var images = groups.data().stream()
-                .map(group -> group.number() != number
-                        ? group.machine().image()
-                        : atEnd(
-                                group,
-                                group.machine()::image,
-                                (image, index, entry) -> DataMachine.apply(image, entry.term(), index, entry.bytes())
-                                        .image()))
+        var replicas = new ArrayList<States>();
+        for (var group : groups.data()) {
+            var saved = group.machine().snapshotted();
+            if (group.number() == number || (partitions.stream().anyMatch(saved::has) && servesItsSnapshot(group))) {
+                var latest = atEnd(
+                        group,
+                        group.machine()::image,
+                        (image, index, entry) -> DataMachine.apply(image, entry.term(), index, entry.bytes())
+                                .image());
+                replicas.add(new States(group.number() == number ? latest : saved, latest));
+            }
+        }
+        return new EndOffsets(
+                partitions.stream().map(id -> endOffset(replicas, id)).toList());
+    }
+
+    private boolean servesItsSnapshot(DataGroupMember group) {
+        try {
+            group.requireRunning();
+            return true;
+        } catch (PeerNotReadyException e) {
+            return group.isOpen() && groups.image().control().isGivenUp(group.number());
+        }
+    }
+
+    private static long endOffset(List<States> replicas, PartitionId id) {
+        var certain = replicas.stream()
+                .filter(states -> states.latest.has(id))
+                .map(States::earliest)
                 .toList();
-        return new EndOffsets(partitions.stream()
-                .map(id -> DataGroupImage.newest(images, id)
-                        .map(image -> image.partition(id).endOffset())
-                        .orElse(0L))
-                .toList());
+        return DataGroupImage.newest(certain, id)
+                .map(image -> image.partition(id).endOffset())
+                .orElse(0L);
     }
 
     private Copies copies(List<PartitionId> partitions) {

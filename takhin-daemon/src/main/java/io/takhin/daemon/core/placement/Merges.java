@@ -40,6 +40,7 @@ record Merges(PlacementView view) {
     Optional<DataGroupPlacement> idle() {
         return view.placed.stream()
                 .filter(_ -> view.placed.size() > 1)
+                .filter(group -> !view.mayHaveUnknownPartitions(group))
                 .filter(group -> view.partitions(group) == 0 && !view.placement.isSplitting(group.group()))
                 .filter(group -> group.replicas() != PlacementMachine.REPLICAS
                         || group.reassignment() != null

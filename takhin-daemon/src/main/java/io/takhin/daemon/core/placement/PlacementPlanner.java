@@ -236,7 +236,9 @@ public final class PlacementPlanner {
             return Optional.empty();
         }
         var source = target.source().flatMap(view.placement::group).orElseThrow();
-        if (!source.isGivenUp() && !view.state(source).hasLeader()) {
+        if (source.isGivenUp()
+                ? waitsForOtherGroup(source)
+                : !view.state(source).hasLeader()) {
             return Optional.empty();
         }
         List<PartitionId> partitions = switch (target.stage()) {
@@ -254,6 +256,12 @@ public final class PlacementPlanner {
                         ? new MetadataCommand.PlaceGroups(List.of(target.complete()))
                         : new MetadataCommand.StartHandoverStep(new HandoverStep(
                                 source.group(), target.group(), partitions, shift, source.isGivenUp())));
+    }
+
+    /** Whether the survivor of a lost data group has another one whose log is needed, but can't be applied yet. */
+    private boolean waitsForOtherGroup(DataGroupPlacement lost) {
+        return view.placed.stream()
+                .anyMatch(other -> other.has(lost.nodes().getFirst()) && view.mayHaveUnknownPartitions(other));
     }
 
     /** Chooses the data groups for new partitions, see {@link DataGroupSelection#anywhere}. */

@@ -3,6 +3,7 @@ package io.takhin.daemon.core.placement;
 import io.takhin.daemon.core.metadata.ClusterPlacement;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupStage;
+import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.PlacementMachine;
 import io.takhin.daemon.core.placement.DataGroupLoad.Load;
@@ -40,6 +41,11 @@ final class PlacementView {
 
     DataGroupState state(DataGroupPlacement group) {
         return states.getOrDefault(group.group(), DataGroupState.UNKNOWN);
+    }
+
+    /** Whether a data group without a leader may have records from a handover that the recovered metadata lacks. */
+    boolean mayHaveUnknownPartitions(DataGroupPlacement group) {
+        return DeletionPause.isIn(image) && !state(group).hasLeader();
     }
 
     Load load(int group) {

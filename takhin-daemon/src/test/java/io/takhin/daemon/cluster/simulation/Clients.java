@@ -155,6 +155,11 @@ final class Clients {
                 }));
     }
 
+    /** Gives up the records of a partition from an offset on. */
+    void noteLoss(PartitionId partition, long offset) {
+        history(partition).records.keySet().removeIf(each -> each >= offset);
+    }
+
     /**
      * Checks that every replica has the acknowledged records, and that leader epochs never decrease. Call it when the
      * cluster is healthy.
