@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,6 +47,11 @@ class StoreSimulationTest {
     @AfterAll
     static void loud() {
         LOGGER.setLevel(null);
+    }
+
+    @Test
+    void aSalvageKeepsNoBatchWhoseOffsetWasZeroedBehindAGap() {
+        assertDoesNotThrow(() -> new StoreSimulation(964_559_472).run());
     }
 
     @Test

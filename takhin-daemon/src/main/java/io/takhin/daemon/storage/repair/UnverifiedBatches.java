@@ -186,6 +186,12 @@ public final class UnverifiedBatches implements BatchSource {
             return false;
         }
         var following = valid(in, position + BatchFormat.sizeAt(header, 0)).map(next -> next.getLong(0));
+        if (header.getLong(0) == 0
+                && gapsEnd > 0
+                && following.filter(next -> next > end).isPresent()) {
+            // The gap may as well be before this batch, whose offset was then overwritten with zeros.
+            return false;
+        }
         if (header.getLong(0) == nextOffset) {
             // The bytes that were skipped had offsets too.
             return position == nextPosition || following.equals(Optional.of(end));
