@@ -95,7 +95,7 @@ class RemovedNodeIT {
     @Test
     void itsRemovalDoesNotStopALaterNodeWithItsId() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1)) {
-            // Given: a new node 3 was asked to join, which the members have not applied yet
+            // Given: a new node 3 has its join request, but the membership change has not begun
             cluster.stop(3);
             cluster.node(1).admin().remove(new NodeRemove.Request("3", null, false), RaftCluster.AWAIT_TIMEOUT);
             var empty = directory.resolve("empty");

@@ -144,14 +144,25 @@ public final class DataMachine {
         return new Applied(next, effects, new Reply.Appends(partitions, outcomes), null);
     }
 
+    /** A delayed append can also arrive after the group has forgotten a partition that it has released. */
+    private static boolean isHandedOver(DataGroupImage image, PartitionId id) {
+        return image.has(id)
+                ? image.partition(id).released()
+                : image.topic(id.topicId())
+                        .filter(placed -> id.partition() >= 0
+                                && id.partition() < placed.topic().partitionCount()
+                                && image.generation(id).number() > 0)
+                        .isPresent();
+    }
+
     private static @Nullable Rejection refusal(
             DataGroupImage image, AppendEntry.Item item, ByteBuffer batches, List<BatchHeader> headers) {
         var partition = item.partition();
+        if (isHandedOver(image, partition)) {
+            return new Rejection(Reason.NOT_LEADER, "partition " + partition + " moves to another data group");
+        }
         if (!image.has(partition)) {
             return new Rejection(Reason.UNKNOWN_PARTITION, "partition " + partition + " is not open");
-        }
-        if (image.partition(partition).released()) {
-            return new Rejection(Reason.NOT_LEADER, "partition " + partition + " moves to another data group");
         }
 
         // Writers have checked the metadata, so this happens only while a promotion takes effect.

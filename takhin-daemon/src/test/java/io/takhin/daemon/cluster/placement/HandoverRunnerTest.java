@@ -7,6 +7,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupStage;
 import io.takhin.daemon.core.metadata.Decision;
@@ -74,6 +75,24 @@ class HandoverRunnerTest implements HandoverRunner.DataGroups {
                         "Adopt 1",
                         "snapshot 1"),
                 steps);
+    }
+
+    @Test
+    void anAppendCanBeRetriedAfterTheSourceHasForgottenItsPartition() throws IOException {
+        // Given
+        var step = start(0);
+        var id = step.partitions().getFirst();
+        decide(new HandoverRunner(this).run(step, metadata, index));
+        var source = groups[0].with(metadata.topic(ORDERS).orElseThrow(), index);
+        var entry = new AppendEntry(0, List.of(new AppendEntry.Item(id, AppendOrigin.CLIENT, Records.batch("a"))));
+
+        // When
+        var reply = (DataMachine.Reply.Appends)
+                DataMachine.apply(source, 1, 100, entry.toBytes()).reply();
+
+        // Then
+        assertEquals(
+                Rejection.Reason.NOT_LEADER, Records.refused(reply.outcomes().getFirst()));
     }
 
     @Test
