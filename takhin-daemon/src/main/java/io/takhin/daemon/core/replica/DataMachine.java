@@ -250,13 +250,13 @@ public final class DataMachine {
 
     private static Applied trim(DataGroupImage image, long index, DataCommand.Trim trim) {
         var partition = new PartitionId(trim.id(), trim.partition());
+        if (isHandedOver(image, partition)) {
+            return refused(image, index, Reason.NOT_READY, "partition " + partition + " moves to another data group");
+        }
         if (!image.has(partition)) {
             return refused(image, index, Reason.UNKNOWN_PARTITION, "partition " + partition + " is not open");
         }
         var state = image.partition(partition);
-        if (state.released()) {
-            return refused(image, index, Reason.NOT_READY, "partition " + partition + " moves to another data group");
-        }
         long before = trim.beforeOffset() == -1 ? state.endOffset() : trim.beforeOffset();
         if (before < 0 || before > state.endOffset()) {
             return refused(

@@ -78,7 +78,7 @@ class HandoverRunnerTest implements HandoverRunner.DataGroups {
     }
 
     @Test
-    void anAppendCanBeRetriedAfterTheSourceHasForgottenItsPartition() throws IOException {
+    void anAppendAndATrimCanBeRetriedAfterTheSourceHasForgottenTheirPartition() throws IOException {
         // Given
         var step = start(0);
         var id = step.partitions().getFirst();
@@ -89,10 +89,14 @@ class HandoverRunnerTest implements HandoverRunner.DataGroups {
         // When
         var reply = (DataMachine.Reply.Appends)
                 DataMachine.apply(source, 1, 100, entry.toBytes()).reply();
+        var trim = (DataMachine.Reply.Command)
+                DataMachine.command(source, 101, new DataCommand.Trim(ORDERS, id.partition(), 0))
+                        .reply();
 
         // Then
         assertEquals(
                 Rejection.Reason.NOT_LEADER, Records.refused(reply.outcomes().getFirst()));
+        assertEquals(Rejection.Reason.NOT_READY, Records.refused(trim.reply().outcome()));
     }
 
     @Test
