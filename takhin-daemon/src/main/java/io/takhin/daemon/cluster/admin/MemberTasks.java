@@ -155,8 +155,13 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.formatter = new ClusterFormatter(options, groups, metadata, levels);
     }
 
-    /** The problems of this node that its polls find. */
+    /** The problems of this node as a member of the cluster. */
     public List<Health.Reason> problems() {
+        return Stream.concat(polledProblems().stream(), groups.leaseProblems().stream())
+                .toList();
+    }
+
+    private List<Health.Reason> polledProblems() {
         return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems(), defaults.problems())
                 .flatMap(List::stream)
                 .toList();
@@ -248,6 +253,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         var polled = condition;
         return polled.serving()
                 ? polled.after(Duration.ofNanos(time.nanoTime() - conditionNanos))
+                        .with(groups.leaseProblems())
                 : ports.condition().get();
     }
 
@@ -270,7 +276,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         applyLag.update();
         clocks.update();
         clocks.storeDoubt();
-        var now = ports.condition().get().with(problems());
+        var now = ports.condition().get().with(polledProblems());
         conditionNanos = time.nanoTime();
         condition = now;
         monitor.followersAnswered(lag.led());

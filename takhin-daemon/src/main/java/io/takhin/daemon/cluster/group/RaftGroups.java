@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.group;
 
+import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
@@ -133,6 +135,15 @@ public final class RaftGroups {
     /** The lease without which the data groups on this node acknowledge nothing. */
     public MetadataLease lease() {
         return lease;
+    }
+
+    /** A problem if this node leads data groups while its lease has expired. Does not block. */
+    public List<Health.Reason> leaseProblems() {
+        return lease.hasExpired() && data().stream().anyMatch(DataGroupMember::leads)
+                ? List.of(Problem.NODE_NOT_SERVING.reason(
+                        "it has lost contact with the metadata leader, so the data groups that it leads accept"
+                                + " no records"))
+                : List.of();
     }
 
     /** The data groups with a replica on this node, by number. */

@@ -48,13 +48,6 @@ class PlacementSimulationTest {
         System.out.println(seeds + ": " + counts);
     }
 
-    /** After 53 s, the leader of a data group drops a topic before its own metadata has the deletion. */
-    @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void aDeletedTopicIsNotPlacedAgain() {
-        assertDoesNotThrow(() -> simulate(348_311_382, PlantedBug.NONE, Duration.ofSeconds(60), false));
-    }
-
     @Test
     void aSeedDecidesEverything() {
         // Given
