@@ -37,6 +37,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("RepeatedRecoveriesTest", "seeds=10"),
             simulation("LaggingHandoversTest#noStart*", "seeds=10"),
             simulation("ForgottenHandoversTest", "seeds=30"),
+            simulation("NewTopicsTest", "seeds=50"),
             simulation("LastCopiesTest", "seeds=20"),
             simulation("WrongClocksTest", "seeds=10"),
             daemon("ClusterFaultsIT#loses*", "duration=PT3M"),

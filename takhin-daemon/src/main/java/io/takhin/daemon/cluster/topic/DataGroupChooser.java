@@ -26,12 +26,12 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
     private static final int CHOICES_MAX = 50;
 
     /**
-     * Runs a change that chooses data groups, again as long as another change of the groups overtakes it. With fewer
-     * than three replicas a single failed node stops a group, so the nodes are asked first.
+     * Runs a change that chooses data groups, again as long as another change of the groups overtakes it. A data group
+     * that is not on all nodes can have lost its majority while the metadata has one, so the nodes are asked first.
      */
     CompletableFuture<Outcome<TopicState>> choosing(
-            int replicas, ChangeOptions how, Supplier<CompletableFuture<Outcome<TopicState>>> change) {
-        var confirmed = replicas < PlacementMachine.REPLICAS
+            int replicas, int nodes, ChangeOptions how, Supplier<CompletableFuture<Outcome<TopicState>>> change) {
+        var confirmed = replicas < Math.max(nodes, PlacementMachine.REPLICAS)
                 ? cluster.confirmMembers()
                 : CompletableFuture.<Void>completedFuture(null);
         return metadata.within(how.timeout(), confirmed.thenCompose(_ -> repeated(change, CHOICES_MAX)));

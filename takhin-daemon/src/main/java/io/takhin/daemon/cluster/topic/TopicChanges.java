@@ -124,6 +124,7 @@ public final class TopicChanges {
                 .linked(topic.mirror());
         Supplier<CompletableFuture<Outcome<TopicState>>> creation = () -> chooser.choosing(
                 wanted,
+                voters(),
                 how,
                 () -> run(
                         image -> chooser.chosen(image, wanted, partitions, topic.assignment(), command, command::in),
@@ -169,6 +170,7 @@ public final class TopicChanges {
                 replicas,
                 () -> chooser.choosing(
                         replicas,
+                        voters(),
                         how,
                         () -> run(
                                 image -> changeable(image, name, wanted.mirror())

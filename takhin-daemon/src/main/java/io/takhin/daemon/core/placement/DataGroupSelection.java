@@ -83,7 +83,17 @@ record DataGroupSelection(PlacementView view, Set<Integer> busy) {
         var members = view.state(group).members();
         return !busy.contains(group.group())
                 && Stream.of(group.nodes(), members.isEmpty() ? group.nodes() : members)
-                        .allMatch(this::hasMajority);
+                        .allMatch(this::hasMajority)
+                && (group.nodes().containsAll(members) || hasMajorityDuringMove(group, members));
+    }
+
+    /** This node may not know how far a move is, so any mixture of the old and the new nodes must have a majority. */
+    private boolean hasMajorityDuringMove(DataGroupPlacement group, List<Integer> members) {
+        long unreachable = Stream.concat(members.stream(), group.nodes().stream())
+                .distinct()
+                .filter(id -> !view.isReachable(id))
+                .count();
+        return 2 * unreachable < group.nodes().size();
     }
 
     /**
