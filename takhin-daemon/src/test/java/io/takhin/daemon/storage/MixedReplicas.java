@@ -26,7 +26,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Assertions;
 
@@ -175,12 +174,13 @@ final class MixedReplicas {
         return shifted > 0;
     }
 
+    /** An earlier change may have given a batch any length. */
     private static List<Integer> batchPositions(ByteBuffer segment) {
-        return IntStream.iterate(
+        return LongStream.iterate(
                         0,
                         at -> at + BatchFormat.RECORDS <= segment.limit(),
-                        at -> at + (int) BatchFormat.sizeAt(segment, at))
-                .boxed()
+                        at -> at + Math.max(BatchFormat.RECORDS, BatchFormat.sizeAt(segment, (int) at)))
+                .mapToObj(Math::toIntExact)
                 .toList();
     }
 
