@@ -4,10 +4,13 @@ import io.takhin.common.admin.client.ProduceStream;
 import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
+import io.takhin.common.error.ErrorCode;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +30,12 @@ final class InFlight {
     private static final long BYTES_MAX = 32L << 20;
 
     private final Tally tally;
-    private final SortedMap<Long, PendingBatch> batches = new TreeMap<>();
+    private final SortedMap<Long, Sent> batches = new TreeMap<>();
     private final Map<Integer, Integer> perPartition = new HashMap<>();
+
+    /** The partitions that have acknowledged a batch. */
+    private final Set<Integer> started = new HashSet<>();
+
     private long bytes;
     private long changes;
     private long progressNs = System.nanoTime();
@@ -37,11 +44,32 @@ final class InFlight {
     private @Nullable AdminError refusal;
     private @Nullable AdminError retried;
 
+    /** What is known about the attempts to write a batch. */
+    private static final class Sent {
+
+        final PendingBatch batch;
+
+        /** The number of attempts that were not refused, and so may have written it. */
+        int unrefused;
+
+        /** Whether an earlier batch of its partition was unacknowledged at the last attempt. */
+        boolean follows;
+
+        Sent(PendingBatch batch) {
+            this.batch = batch;
+        }
+
+        void attempt(boolean afterAnother) {
+            unrefused++;
+            follows = afterAnother;
+        }
+    }
+
     InFlight(Tally tally) {
         this.tally = tally;
     }
 
-    /** A listener for a new stream; the listeners of earlier streams can no longer report a loss. */
+    /** A listener for a new stream; the listeners of earlier streams can no longer end it, or the run. */
     synchronized ProduceStream.Listener listen() {
         current = new Listener();
         interruption = null;
@@ -52,14 +80,17 @@ final class InFlight {
         if (batches.isEmpty()) {
             progressNs = System.nanoTime();
         }
-        batches.put(batch.ticket(), batch);
-        perPartition.merge(batch.partition(), 1, Integer::sum);
+        var sent = new Sent(batch);
+        batches.put(batch.ticket(), sent);
+        sent.attempt(perPartition.merge(batch.partition(), 1, Integer::sum) > 1);
         bytes += batch.bytes().length;
     }
 
-    /** All unacknowledged batches, in sending order. */
-    synchronized List<PendingBatch> all() {
-        return List.copyOf(batches.values());
+    /** All unacknowledged batches in their order, which the caller sends again. */
+    synchronized List<PendingBatch> again() {
+        var seen = new HashSet<Integer>();
+        batches.values().forEach(sent -> sent.attempt(!seen.add(sent.batch.partition())));
+        return batches.values().stream().map(sent -> sent.batch).toList();
     }
 
     /** Why the stream must be replaced; returned once. */
@@ -88,8 +119,10 @@ final class InFlight {
         return batches.isEmpty();
     }
 
+    /** The first batch is alone: until a partition knows the producer, it accepts any sequence number (KIP-360). */
     synchronized boolean hasRoom(int partition) {
-        return perPartition.getOrDefault(partition, 0) < PER_PARTITION_MAX && bytes < BYTES_MAX;
+        int window = started.contains(partition) ? PER_PARTITION_MAX : 1;
+        return perPartition.getOrDefault(partition, 0) < window && bytes < BYTES_MAX;
     }
 
     /** Waits until a batch is acknowledged, the stream breaks, or the timeout expires. */
@@ -105,7 +138,7 @@ final class InFlight {
 
     /** Gives up all batches; their outcome remains unknown. */
     synchronized void abandon() {
-        batches.values().forEach(batch -> tally.countUnknown(batch.records()));
+        batches.values().forEach(sent -> tally.countUnknown(sent.batch.records()));
         batches.clear();
         perPartition.clear();
         bytes = 0;
@@ -116,13 +149,20 @@ final class InFlight {
         notifyAll();
     }
 
-    private @Nullable PendingBatch remove(long ticket) {
-        var batch = batches.remove(ticket);
-        if (batch != null) {
-            perPartition.merge(batch.partition(), -1, Integer::sum);
-            bytes -= batch.bytes().length;
+    private void remove(PendingBatch batch) {
+        batches.remove(batch.ticket());
+        perPartition.merge(batch.partition(), -1, Integer::sum);
+        bytes -= batch.bytes().length;
+    }
+
+    /** Ends a batch whose last attempt was refused permanently. */
+    private void giveUp(Sent sent) {
+        remove(sent.batch);
+        if (sent.unrefused > 0) {
+            tally.countUnknown(sent.batch.records());
+        } else {
+            tally.countFailed(sent.batch.records());
         }
-        return batch;
     }
 
     /** Handles the events of one stream. */
@@ -131,11 +171,13 @@ final class InFlight {
         @Override
         public void acked(ProduceMessage.Acked ack) {
             synchronized (InFlight.this) {
-                var batch = remove(ack.ticket());
-                if (batch != null) {
+                var sent = batches.get(ack.ticket());
+                if (sent != null) {
+                    remove(sent.batch);
+                    started.add(sent.batch.partition());
                     progressNs = System.nanoTime();
                     retried = null;
-                    tally.countAcked(batch, ack.baseOffset());
+                    tally.countAcked(sent.batch, ack.baseOffset());
                 }
                 announce();
             }
@@ -145,18 +187,31 @@ final class InFlight {
         @Override
         public void failed(long ticket, AdminError error) {
             synchronized (InFlight.this) {
-                if (error.retryable() || error.applied() == Applied.UNKNOWN) {
-                    retried = retried == null ? error : retried;
-                    interrupt(error);
-                } else if (refusal == null) {
-                    refusal = error;
+                var sent = batches.get(ticket);
+                if (sent != null && error.applied() == Applied.NO) {
+                    sent.unrefused--;
                 }
-                boolean refused = !error.retryable() && error.applied() == Applied.NO;
-                var batch = refused ? remove(ticket) : null;
-                if (batch != null) {
-                    tally.countFailed(batch.records());
+                // An earlier stream can have brought the acknowledgement. A negative ticket stands for the whole
+                // stream.
+                if (current == this && (sent != null || ticket < 0)) {
+                    decide(sent, error);
                 }
                 announce();
+            }
+        }
+
+        private void decide(@Nullable Sent sent, AdminError error) {
+            if (error.retryable() || error.applied() == Applied.UNKNOWN) {
+                retried = retried == null ? error : retried;
+                interrupt(error);
+            } else if (sent != null && sent.follows && error.code() == ErrorCode.CONFLICT && refusal == null) {
+                // Its sequence number is out of order if the batch before it was refused, or is late.
+                interrupt(error);
+            } else {
+                refusal = refusal == null ? error : refusal;
+                if (sent != null) {
+                    giveUp(sent);
+                }
             }
         }
 

@@ -172,7 +172,7 @@ final class TopicWriter implements AutoCloseable {
                 || next.opened().producerEpoch() != opened.producerEpoch()) {
             throw unknown("the connection was lost and the cluster no longer knows this producer");
         }
-        for (var batch : inFlight.all()) {
+        for (var batch : inFlight.again()) {
             next.send(batch.ticket(), batch.partition(), ByteBuffer.wrap(batch.bytes()));
         }
     }

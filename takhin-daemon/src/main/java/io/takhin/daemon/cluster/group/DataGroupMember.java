@@ -44,6 +44,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     private final ProducerStarts starts = new ProducerStarts(time()::nanoTime);
     private volatile long electedNanos = time().nanoTime();
     private volatile long leaderNanos = electedNanos;
+    private volatile long seenAdoptedIndex = -1;
 
     DataGroupMember(
             RaftGroupReplica<DataGroup> replica,
@@ -165,6 +166,12 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             return false;
         }
         var state = machine().image().partition(partition);
+        long adoptedIndex = machine().adoptedIndex();
+        if (adoptedIndex != seenAdoptedIndex) {
+            // For its partitions a handover is like an election: the source has refused batches.
+            electedNanos = time().nanoTime();
+            seenAdoptedIndex = adoptedIndex;
+        }
         boolean elected = leads() && time().nanoTime() - electedNanos > ProducerStarts.DISORDER_NANOS;
         if (elected && state.endOffset() > 0) {
             return false;
