@@ -9,13 +9,18 @@ import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.Metadata;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.log.TopicConfigRules;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +36,9 @@ public final class CoordinatorTopic {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long REFUSAL_KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Names that are tried for each partition of the topic, to find one that belongs to it. */
+    private static final int NAMES_PER_PARTITION = 100;
 
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
     private final WriteFailures writeFailures = new WriteFailures(System::nanoTime);
@@ -97,6 +105,25 @@ public final class CoordinatorTopic {
     public Optional<PartitionId> partitionOf(String key) {
         var number = partitionFor(key);
         return number.isPresent() ? partition(number.getAsInt()) : Optional.empty();
+    }
+
+    /**
+     * A name in each of some partitions, with which a request finds out whether its shard answers.
+     *
+     * @param keyOf the key by which the coordinator chooses the partition for a name
+     */
+    public List<String> probeNames(Set<Integer> partitions, UnaryOperator<String> keyOf) {
+        var missing = new HashSet<>(partitions);
+        int attempts =
+                NAMES_PER_PARTITION * state().map(TopicState::partitionCount).orElse(0);
+        var names = new ArrayList<String>();
+        for (int n = 0; n < attempts && !missing.isEmpty(); n++) {
+            var name = "takhin-probe-" + n;
+            if (missing.remove(partitionFor(keyOf.apply(name)).orElse(-1))) {
+                names.add(name);
+            }
+        }
+        return names;
     }
 
     /** Creates the topic if it doesn't exist. Concurrent calls share one attempt. */

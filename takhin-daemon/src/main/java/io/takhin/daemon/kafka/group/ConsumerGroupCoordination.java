@@ -49,6 +49,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
     private final GroupCoordinatorService service;
     private final LeadershipWatcher watcher;
     private final ImageFeed images;
+    private final Shards shards = new Shards();
 
     /**
      * Creates the coordinator; {@link #start} starts it.
@@ -85,7 +86,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(CoordinatorConfigs.SEGMENT_BYTES)));
         var loads = new PartitionLoads();
-        this.watcher = new LeadershipWatcher(backend, topic, new Shards(), loads, "takhin-group-leadership");
+        this.watcher = new LeadershipWatcher(backend, topic, shards, loads, "takhin-group-leadership");
         this.sizes = new StateSizes(topic, limit, new ConsumerGroupMemory());
         this.logs = new StateLogs(records, topic, CoordinatorConfigs.COMMIT_TIMEOUT, watcher::reload, check, sizes);
         this.settings = EffectiveConfigs.of(backend, settings);
@@ -110,6 +111,10 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
 
     public StateLogs logs() {
         return logs;
+    }
+
+    ShardListing listing() {
+        return new ShardListing(service, topic, shards::resignations);
     }
 
     /** Counts the memory of the consumer groups. */
@@ -164,6 +169,13 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
      */
     private final class Shards implements LeadershipWatcher.Shards {
 
+        private long resignations;
+
+        /** Those that it counts precede every later request to the service. */
+        synchronized long resignations() {
+            return resignations;
+        }
+
         @Override
         public void created(int partitions) {
             if (!images.isStarted()) {
@@ -178,7 +190,8 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         }
 
         @Override
-        public void resigned(int partition) {
+        public synchronized void resigned(int partition) {
+            resignations++;
             service.onResignation(partition, OptionalInt.empty());
         }
     }

@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -109,12 +108,8 @@ public final class ConsumerGroupHandlers {
                                         new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results)))),
                 SimpleHandler.<ListGroupsRequest>responding(
                         ApiKeys.LIST_GROUPS,
-                        (context, request) -> groups.topic().state().isEmpty()
-                                ? CompletableFuture.completedFuture(
-                                        new ListGroupsResponse(new ListGroupsResponseData()))
-                                : coordinator
-                                        .listGroups(context, request.data())
-                                        .thenApply(ListGroupsResponse::new)),
+                        (context, request) ->
+                                groups.listing().list(context, request.data()).thenApply(ListGroupsResponse::new)),
                 SimpleHandler.<DescribeGroupsRequest>responding(
                         ApiKeys.DESCRIBE_GROUPS, (context, request) -> describe(coordinator, context, request)),
                 SimpleHandler.<ConsumerGroupDescribeRequest>responding(

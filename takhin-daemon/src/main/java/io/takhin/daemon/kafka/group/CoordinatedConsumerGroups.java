@@ -11,9 +11,10 @@ import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
 
     @Override
     public CompletableFuture<Outcome<List<Group>>> coordinatedHere(Duration timeout) {
-        return withRetries(timeout, () -> listOf(backend.cluster().nodeId()));
+        return withRetries(timeout, () -> listOf(backend.cluster().nodeId(), ConsumerGroupAdminRequests.list()));
     }
 
     @Override
@@ -154,7 +155,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
     }
 
     private CompletableFuture<Outcome<List<Group>>> listOnce() {
-        var leaders = new TreeSet<Integer>();
+        var leaders = new TreeMap<Integer, BitSet>();
         var state = topic.state();
         if (state.isPresent()) {
             for (var partition : state.get().partitions().toList()) {
@@ -162,17 +163,15 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
                 if (leader.isEmpty()) {
                     return refused("partition " + partition.partition() + " of " + topic.name() + " has no leader");
                 }
-                leaders.add(leader.getAsInt());
+                leaders.computeIfAbsent(leader.getAsInt(), _ -> new BitSet()).set(partition.partition());
             }
         }
-        return Futures.each(leaders, this::listOf).thenApply(CoordinatedConsumerGroups::combined);
+        return Futures.each(leaders.entrySet(), led -> listOf(led.getKey(), ShardListing.request(led.getValue())))
+                .thenApply(CoordinatedConsumerGroups::combined);
     }
 
-    private CompletableFuture<Outcome<List<Group>>> listOf(int node) {
-        return answerOf(
-                node,
-                ConsumerGroupAdminRequests.list(),
-                (by, answer) -> ConsumerGroupAdminReplies.list(by, (ListGroupsResponse) answer));
+    private CompletableFuture<Outcome<List<Group>>> listOf(int node, AbstractRequest request) {
+        return answerOf(node, request, (by, answer) -> ConsumerGroupAdminReplies.list(by, (ListGroupsResponse) answer));
     }
 
     private static Outcome<List<Group>> combined(List<Outcome<List<Group>>> answers) {

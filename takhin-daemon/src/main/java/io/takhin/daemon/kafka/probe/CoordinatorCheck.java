@@ -9,7 +9,6 @@ import io.takhin.daemon.kafka.peer.NodeRequests;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.ProbeException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,9 +44,6 @@ public record CoordinatorCheck(
 
     private static final Set<Errors> ANSWERS =
             Set.of(Errors.NONE, Errors.GROUP_ID_NOT_FOUND, Errors.TRANSACTIONAL_ID_NOT_FOUND);
-
-    /** Keys that are tried for each partition of the topic, to find one that belongs to it. */
-    private static final int KEYS_PER_PARTITION = 100;
 
     @Override
     public void run() throws ProbeException, InterruptedException {
@@ -137,22 +133,7 @@ public record CoordinatorCheck(
         }
     }
 
-    /**
-     * A name for each partition of the topic that this node leads.
-     *
-     * @param keyOf the key by which the coordinator chooses the partition for a name
-     */
     private List<String> keys(CoordinatorTopic topic, UnaryOperator<String> keyOf) {
-        var missing = led(topic);
-        int attempts = KEYS_PER_PARTITION
-                * topic.state().map(TopicState::partitionCount).orElse(0);
-        var keys = new ArrayList<String>();
-        for (int n = 0; n < attempts && !missing.isEmpty(); n++) {
-            var key = "takhin-probe-" + n;
-            if (missing.remove(topic.partitionFor(keyOf.apply(key)).orElse(-1))) {
-                keys.add(key);
-            }
-        }
-        return keys;
+        return topic.probeNames(led(topic), keyOf);
     }
 }
