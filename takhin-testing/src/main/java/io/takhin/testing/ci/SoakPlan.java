@@ -47,6 +47,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),
             daemon("CrashIT", "faults=10"),
             daemon("MovingNodesIT"),
+            run("takhin-cli", "HandoverCommandsIT", "rounds=6"),
             simulation("ApplyFuzzTest", "fuzz.entries=20000"),
             daemon("ShareGroupFaultsIT#*OverCrashesAndTransfers"),
             simulation("RequestParserFuzzTest", "fuzz=200000"),

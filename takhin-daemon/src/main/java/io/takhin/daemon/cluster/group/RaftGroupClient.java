@@ -78,7 +78,8 @@ public final class RaftGroupClient {
                 .first(noLeader());
     }
 
-    static boolean isForLater(Rejection rejection) {
+    /** Whether the same request can succeed with another leader, or soon. */
+    public static boolean isForLater(Rejection rejection) {
         return rejection.reason() == Reason.NOT_LEADER || rejection.reason() == Reason.NOT_READY;
     }
 

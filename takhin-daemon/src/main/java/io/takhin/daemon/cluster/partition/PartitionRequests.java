@@ -9,6 +9,7 @@ import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -45,6 +46,7 @@ public final class PartitionRequests {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRequests.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final PartitionLookup partitions;
     private final RemotePartitions elsewhere;
@@ -107,10 +109,29 @@ public final class PartitionRequests {
                 () -> new PartitionQuery.OffsetAt(query),
                 PartitionQueryHandler::offsetAt,
                 open -> caughtUp(open.group())
-                        .thenCompose(whenDone(_ -> submit(
-                                id,
-                                "offset lookup",
-                                () -> Outcome.done(open.log().offsetAt(query))))));
+                        .thenCompose(whenDone(_ -> hasLeft(id, open.group())))
+                        .thenCompose(whenDone(left -> left
+                                ? offsetAt(id, query)
+                                : submit(
+                                        id,
+                                        "offset lookup",
+                                        () -> Outcome.done(open.log().offsetAt(query))))));
+    }
+
+    /**
+     * Whether another data group may have acknowledged records of a partition, which only current metadata can tell.
+     */
+    private CompletableFuture<Outcome<Boolean>> hasLeft(PartitionId id, DataGroupMember group) {
+        var image = group.machine().image();
+        return image.has(id) && !image.partition(id).released()
+                ? CompletableFuture.completedFuture(Outcome.done(false))
+                : partitions
+                        .groups()
+                        .metadata()
+                        .client()
+                        .barrier(TIMEOUT)
+                        .thenApply(current -> current.flatMap(_ -> partitions.assigned(id))
+                                .map(now -> now.number() != group.number()));
     }
 
     public CompletableFuture<Outcome<List<ActiveProducer>>> producers(PartitionId id) {
@@ -170,7 +191,32 @@ public final class PartitionRequests {
         return group.client().barrier(TIMEOUT);
     }
 
+    /** Deletes the records before an offset, or all for -1. Waits for a handover of the partition. */
     public CompletableFuture<Outcome<Long>> trim(PartitionId id, long beforeOffset, ChangeOptions how) {
+        var time = partitions.groups().time();
+        long deadlineNanos = time.nanoTime() + how.timeout().toNanos();
+        return then(
+                partitions.assigned(id),
+                before -> trimOnce(id, beforeOffset, how).thenCompose(outcome -> {
+                    var left = Duration.ofNanos(deadlineNanos - time.nanoTime()).minus(RETRY_DELAY);
+                    return left.compareTo(RETRY_DELAY) > 0 && hasMetHandover(id, before.number(), outcome)
+                            ? CompletableFuture.completedFuture(new ChangeOptions(how.dryRun(), left))
+                                    .thenComposeAsync(rest -> trim(id, beforeOffset, rest), time.after(RETRY_DELAY))
+                            : CompletableFuture.completedFuture(outcome);
+                }));
+    }
+
+    private boolean hasMetHandover(PartitionId id, int group, Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?>(var rejection)
+                && RaftGroupClient.isForLater(rejection)
+                && (partitions.groups().image().control().placement().isSplitting(group)
+                        || !partitions
+                                .assigned(id)
+                                .map(PartitionLookup.Assigned::number)
+                                .equals(Outcome.done(group)));
+    }
+
+    private CompletableFuture<Outcome<Long>> trimOnce(PartitionId id, long beforeOffset, ChangeOptions how) {
         return at(
                 id,
                 () -> new PartitionQuery.Trim(
