@@ -37,7 +37,7 @@ final class InFlight {
     private final Set<Integer> started = new HashSet<>();
 
     private long bytes;
-    private long changes;
+    private boolean changed;
     private long progressNs = System.nanoTime();
     private @Nullable Listener current;
     private @Nullable AdminError interruption;
@@ -125,15 +125,19 @@ final class InFlight {
         return perPartition.getOrDefault(partition, 0) < window && bytes < BYTES_MAX;
     }
 
-    /** Waits until a batch is acknowledged, the stream breaks, or the timeout expires. */
+    /**
+     * Waits until a batch is acknowledged, the stream breaks, or the timeout expires. What has happened since the last
+     * call counts, because the sender may not have seen it.
+     */
     synchronized void awaitChange(long ns) throws InterruptedException {
-        long seen = changes;
+
         long leftNs = ns;
         long endNs = System.nanoTime() + leftNs;
-        while (seen == changes && interruption == null && leftNs > 0) {
+        while (!changed && interruption == null && leftNs > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, leftNs);
             leftNs = endNs - System.nanoTime();
         }
+        changed = false;
     }
 
     /** Gives up all batches; their outcome remains unknown. */
@@ -145,7 +149,7 @@ final class InFlight {
     }
 
     private void announce() {
-        changes++;
+        changed = true;
         notifyAll();
     }
 

@@ -1,6 +1,7 @@
 package io.takhin.cli.record.produce;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.fake.FakeTopics;
@@ -47,6 +48,17 @@ class InFlightTest {
             assertTrue(run.tally.acked() <= run.log.size());
             assertTrue(run.tally.acked() + run.tally.unknown() >= run.log.size(), run.tally.line(false));
         });
+    }
+
+    @Test
+    void doesNotWaitForAnAcknowledgementThatHasJustArrived() {
+        var run = new Run(1, false);
+        run.toEnd();
+        var _ = run.inFlight.takeInterruption();
+
+        assertTimeoutPreemptively(
+                Duration.ofSeconds(30),
+                () -> run.inFlight.awaitChange(Duration.ofHours(1).toNanos()));
     }
 
     /** A sender and one partition. Each batch has one record, and its ticket is its sequence number. */
