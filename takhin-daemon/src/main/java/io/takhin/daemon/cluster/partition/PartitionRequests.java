@@ -46,6 +46,7 @@ public final class PartitionRequests {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRequests.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final PartitionLookup partitions;
@@ -104,6 +105,10 @@ public final class PartitionRequests {
 
     /** Reflects every record that was acknowledged before the call. */
     public CompletableFuture<Outcome<OffsetAt>> offsetAt(PartitionId id, OffsetQuery query) {
+        return acrossHandovers(id, HANDOVER_TIMEOUT, _ -> offsetOnce(id, query));
+    }
+
+    private CompletableFuture<Outcome<OffsetAt>> offsetOnce(PartitionId id, OffsetQuery query) {
         return at(
                 id,
                 () -> new PartitionQuery.OffsetAt(query),
@@ -111,7 +116,7 @@ public final class PartitionRequests {
                 open -> caughtUp(open.group())
                         .thenCompose(whenDone(_ -> hasLeft(id, open.group())))
                         .thenCompose(whenDone(left -> left
-                                ? offsetAt(id, query)
+                                ? offsetOnce(id, query)
                                 : submit(
                                         id,
                                         "offset lookup",
@@ -191,25 +196,37 @@ public final class PartitionRequests {
         return group.client().barrier(TIMEOUT);
     }
 
-    /** Deletes the records before an offset, or all for -1. Waits for a handover of the partition. */
+    /** Deletes the records before an offset, or all for -1. The latter is not repeated, because the end moves on. */
     public CompletableFuture<Outcome<Long>> trim(PartitionId id, long beforeOffset, ChangeOptions how) {
+        return beforeOffset == -1
+                ? trimOnce(id, beforeOffset, how)
+                : acrossHandovers(
+                        id, how.timeout(), left -> trimOnce(id, beforeOffset, new ChangeOptions(how.dryRun(), left)));
+    }
+
+    /** Repeats an idempotent request while a handover of its partition makes it fail. It gets the time that is left. */
+    private <T> CompletableFuture<Outcome<T>> acrossHandovers(
+            PartitionId id, Duration timeout, Function<Duration, CompletableFuture<Outcome<T>>> request) {
         var time = partitions.groups().time();
-        long deadlineNanos = time.nanoTime() + how.timeout().toNanos();
+        long deadlineNanos = time.nanoTime() + timeout.toNanos();
         return then(
                 partitions.assigned(id),
-                before -> trimOnce(id, beforeOffset, how).thenCompose(outcome -> {
+                before -> request.apply(timeout).thenCompose(outcome -> {
                     var left = Duration.ofNanos(deadlineNanos - time.nanoTime()).minus(RETRY_DELAY);
                     return left.compareTo(RETRY_DELAY) > 0 && hasMetHandover(id, before.number(), outcome)
-                            ? CompletableFuture.completedFuture(new ChangeOptions(how.dryRun(), left))
-                                    .thenComposeAsync(rest -> trim(id, beforeOffset, rest), time.after(RETRY_DELAY))
+                            ? CompletableFuture.completedFuture(left)
+                                    .thenComposeAsync(
+                                            rest -> acrossHandovers(id, rest, request), time.after(RETRY_DELAY))
                             : CompletableFuture.completedFuture(outcome);
                 }));
     }
 
     private boolean hasMetHandover(PartitionId id, int group, Outcome<?> outcome) {
+        var control = partitions.groups().image().control();
         return outcome instanceof Outcome.Rejected<?>(var rejection)
                 && RaftGroupClient.isForLater(rejection)
-                && (partitions.groups().image().control().placement().isSplitting(group)
+                && !control.isGivenUp(group)
+                && (control.placement().isSplitting(group)
                         || !partitions
                                 .assigned(id)
                                 .map(PartitionLookup.Assigned::number)
@@ -228,7 +245,8 @@ public final class PartitionRequests {
                         return refused(refusal.get());
                     }
                     return how.dryRun()
-                            ? caughtUp(open.group()).thenApply(_ -> wouldStart(open.log(), beforeOffset))
+                            ? caughtUp(open.group())
+                                    .thenApply(current -> current.flatMap(_ -> wouldStart(open.log(), beforeOffset)))
                             : beforeOffset == -1 ? trimToEnd(id, open, how) : trim(id, open, beforeOffset, how);
                 });
     }
