@@ -43,6 +43,10 @@ final class ConsumerGroupAdminReplies {
     private ConsumerGroupAdminReplies() {}
 
     static Outcome<List<Group>> list(int node, ListGroupsResponse response) {
+        if (response.data().errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code()) {
+            return Outcome.reject(
+                    Reason.NOT_READY, "node " + node + " has not loaded all of its consumer groups; see takhin health");
+        }
         return outcome(Errors.forCode(response.data().errorCode()), "", "")
                 .map(_ -> response.data().groups().stream()
                         .map(group -> new Group(
