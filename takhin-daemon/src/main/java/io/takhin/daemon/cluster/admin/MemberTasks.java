@@ -106,6 +106,8 @@ public final class MemberTasks implements TopicChanges.Placement {
 
     private volatile long conditionNanos;
 
+    private volatile CompletableFuture<Void> confirmation = CompletableFuture.completedFuture(null);
+
     private volatile Supplier<Map<String, Long>> placed = Map::of;
 
     /** The tasks of a node. */
@@ -192,9 +194,13 @@ public final class MemberTasks implements TopicChanges.Placement {
         return locations;
     }
 
+    /** The topics of one request share a poll. */
     @Override
-    public CompletableFuture<Void> confirmMembers() {
-        return monitor.confirm();
+    public CompletableFuture<Void> confirmMembers(Duration timeout) {
+        if (confirmation.isDone()) {
+            confirmation = monitor.confirm();
+        }
+        return time.completeOnTimeout(confirmation.copy(), null, timeout);
     }
 
     @Override

@@ -32,7 +32,7 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
     CompletableFuture<Outcome<TopicState>> choosing(
             int replicas, int nodes, ChangeOptions how, Supplier<CompletableFuture<Outcome<TopicState>>> change) {
         var confirmed = replicas < Math.max(nodes, PlacementMachine.REPLICAS)
-                ? cluster.confirmMembers()
+                ? cluster.confirmMembers(how.timeout().dividedBy(2))
                 : CompletableFuture.<Void>completedFuture(null);
         return metadata.within(how.timeout(), confirmed.thenCompose(_ -> repeated(change, CHOICES_MAX)));
     }

@@ -65,8 +65,8 @@ public final class TopicChanges {
     /** This node's view of where new partitions can go. */
     public interface Placement {
 
-        /** Completes when nodes that have just failed no longer count as reachable. */
-        CompletableFuture<Void> confirmMembers();
+        /** Completes when nodes that have just failed no longer count as reachable, or after the timeout. */
+        CompletableFuture<Void> confirmMembers(Duration timeout);
 
         /** See {@link io.takhin.daemon.core.placement.PlacementPlanner#groupsFor}. */
         Outcome<DataGroupChoice> groupsFor(
