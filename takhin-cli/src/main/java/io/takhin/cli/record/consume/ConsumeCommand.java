@@ -173,12 +173,14 @@ public record ConsumeCommand(Clients clients) implements Command {
                         + " matches. A search that is interrupted or times out names the offsets that it has not"
                         + " searched. Bytes are searched as they are stored, before --decode.")
                 .details("With --group, an offset is committed only after its record was written, and the next run"
-                        + " continues there. --from start or end applies to a group without offsets. For scripts that"
+                        + " continues there. --from start or end applies to topics in which the group has no offsets."
+                        + " For scripts that"
                         + " must not lose work, --commit manual commits the oldest record for each line that it reads:"
                         + " process a record, then write a line.")
                 .details("With --share, any number of commands work on the same partitions, and a record is accepted"
                         + " when the reader has taken it; until then its lock is renewed."
-                        + " --from start or end applies to a new share group; the isolation"
+                        + " --from start or end applies to a new share group, and start also sets its"
+                        + " share.auto.offset.reset for later partitions; the isolation"
                         + " level is its config share.isolation.level. --commit manual prints one record at a time"
                         + " and reads a line for it: release delivers the record again, reject"
                         + " gives it up, and any other line accepts it.")
@@ -338,6 +340,7 @@ public record ConsumeCommand(Clients clients) implements Command {
         // A member commits offsets, and takes partitions away from the other members.
         ProtectedClient.requireConfirmation(invocation.globals());
         ClusterInfo cluster;
+        boolean isNew;
         try (var client = clients.open(invocation.globals())) {
             var timeout = invocation.globals().timeoutOrDefault();
             cluster = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), timeout);
@@ -346,9 +349,8 @@ public record ConsumeCommand(Clients clients) implements Command {
                     client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), timeout);
                 }
             }
-            if (share.isPresent()) {
-                ShareGroupConsumption.createIfMissing(invocation, client, share.get(), request, timeout);
-            }
+            isNew = share.isPresent()
+                    && ShareGroupConsumption.createIfMissing(invocation, client, share.get(), request, timeout);
         }
         var protocol = cluster.kafkaProtocol();
         var advertised = cluster.nodes().stream()
@@ -371,7 +373,7 @@ public record ConsumeCommand(Clients clients) implements Command {
                 invocation.get(COMMIT) == Commit.MANUAL,
                 invocation.get(PREFETCH));
         if (share.isPresent()) {
-            ShareGroupConsumption.run(invocation, membership, writer);
+            ShareGroupConsumption.run(invocation, membership, writer, isNew);
             if (membership.idle().isPresent() && membership.countMax().isEmpty()) {
                 var lag = new ConsumerGroupLag.Request(share.get(), request.topics());
                 ShareGroupConsumption.warnOfRest(invocation, clients.call(invocation, AdminMethods.GROUP_LAG, lag));

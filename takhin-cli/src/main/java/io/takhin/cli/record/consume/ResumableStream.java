@@ -9,6 +9,7 @@ import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * A stream of records that survives the failure of its node. After a lost connection, a failed disk or a renewed token
@@ -33,8 +35,8 @@ final class ResumableStream implements AutoCloseable {
     private final ConsumeRequest request;
     private final LongSupplier leftNs;
     private final Consumer<String> notes;
-    private final List<Range> ranges;
-    private final long[] next;
+    private final List<Range> ranges = new ArrayList<>();
+    private long[] next = {};
     private ConsumeStream stream;
     private long openedNs = System.nanoTime();
 
@@ -60,11 +62,19 @@ final class ResumableStream implements AutoCloseable {
         this.request = request;
         this.notes = notes;
         this.stream = client.consume(request, openTimeout);
-        this.ranges = stream.opened().ranges();
-        this.next = ranges.stream().mapToLong(Range::start).toArray();
+        addRanges();
     }
 
-    /** The partitions with their pinned offsets. */
+    /** A stream that is continued also has the partitions that were added to its topics. */
+    private void addRanges() {
+        var opened = stream.opened().ranges();
+        var added = opened.subList(ranges.size(), opened.size());
+        next = LongStream.concat(LongStream.of(next), added.stream().mapToLong(Range::start))
+                .toArray();
+        ranges.addAll(added);
+    }
+
+    /** The partitions with their pinned offsets; the list grows with the topics. */
     List<Range> ranges() {
         return ranges;
     }
@@ -103,6 +113,7 @@ final class ResumableStream implements AutoCloseable {
             notes.accept(e.error().message() + "; continuing at the next offset");
             stream.close();
             stream = reopened(e);
+            addRanges();
             throw TakhinException.of(ErrorCode.DEADLINE, "connected again");
         }
     }
@@ -110,9 +121,8 @@ final class ResumableStream implements AutoCloseable {
     private static boolean isLost(TakhinException e) {
         return switch (e.error().code()) {
             case UNREACHABLE, NO_LEADER, OVERLOADED -> true;
-            case INTERNAL, STORAGE, UNAUTHENTICATED -> e.error().retryable();
-            case DEADLINE, USAGE, NOT_FOUND, CONFLICT, REFUSED, UNAUTHORIZED, CONDITION_FALSE, PARTIAL, BAD_DATA ->
-                false;
+            case INTERNAL, STORAGE, UNAUTHENTICATED, CONFLICT -> e.error().retryable();
+            case DEADLINE, USAGE, NOT_FOUND, REFUSED, UNAUTHORIZED, CONDITION_FALSE, PARTIAL, BAD_DATA -> false;
         };
     }
 

@@ -13,12 +13,14 @@ final class SearchProgress {
     private static final int NAMED_MAX = 10;
 
     private final ProgressBar bar;
+    private final List<Range> ranges;
     private final List<Range> remaining;
     private final long total;
     private long searched;
 
     SearchProgress(ProgressBar bar, List<Range> ranges) {
         this.bar = bar;
+        this.ranges = ranges;
         this.remaining = new ArrayList<>(ranges);
         this.total = ranges.stream().mapToLong(SearchProgress::size).sum();
     }
@@ -29,6 +31,7 @@ final class SearchProgress {
 
     /** Notes what remains of a range. */
     void at(int index, Range rest) {
+        remaining.addAll(ranges.subList(remaining.size(), ranges.size()));
         searched += size(remaining.set(index, rest)) - size(rest);
         if (total > 0) {
             bar.at(searched, total, this::done, this::done);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -106,13 +107,17 @@ public final class ConsumerGroupConsumption {
         }
     }
 
-    /** Behind a mapped port, an advertised address may lead to another cluster, which must not get the commits. */
-    static void requireCluster(ConsumerGroupRequest request) throws InterruptedException {
+    static Admin admin(ConsumerGroupRequest request) {
         var configs = new HashMap<>(request.security());
         configs.put("bootstrap.servers", request.kafka());
         configs.put("client.id", "takhin");
+        return Admin.create(configs);
+    }
+
+    /** Behind a mapped port, an advertised address may lead to another cluster, which must not get the commits. */
+    static void requireCluster(ConsumerGroupRequest request) throws InterruptedException {
         var options = new DescribeClusterOptions().timeoutMs((int) CALL_TIMEOUT.toMillis());
-        try (var admin = Admin.create(configs)) {
+        try (var admin = admin(request)) {
             if (!request.clusterId()
                     .equals(admin.describeCluster(options).clusterId().get())) {
                 throw TakhinException.of(
@@ -136,6 +141,8 @@ public final class ConsumerGroupConsumption {
         configs.put("auto.offset.reset", "earliest");
         configs.put("isolation.level", request.readCommitted() ? "read_committed" : "read_uncommitted");
         configs.put("allow.auto.create.topics", false);
+        // A member learns of added partitions only from its metadata.
+        configs.put("metadata.max.age.ms", 10_000);
         configs.put("default.api.timeout.ms", (int) CALL_TIMEOUT.toMillis());
         return configs;
     }
@@ -146,6 +153,7 @@ public final class ConsumerGroupConsumption {
                 .map(info -> new TopicPartition(info.topic(), info.partition()))
                 .toList();
         ends = request.toEnd() ? consumer.endOffsets(partitions) : Map.of();
+        var unread = request.fromEnd() ? ofUnreadTopics(consumer, partitions) : Set.<TopicPartition>of();
         consumer.subscribe(request.topics(), new ConsumerRebalanceListener() {
             @Override
             public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
@@ -168,7 +176,7 @@ public final class ConsumerGroupConsumption {
                 positions.assigned(assigned);
                 consumer.pause(assigned);
                 if (request.fromEnd()) {
-                    startAtEnd(consumer, assigned);
+                    startAtEnd(consumer, assigned, unread);
                 }
                 lastNs = clock.getAsLong();
             }
@@ -200,8 +208,20 @@ public final class ConsumerGroupConsumption {
         }
     }
 
+    /** Those of topics without any offset. A partition that was added to another topic is read from its start. */
+    private static Set<TopicPartition> ofUnreadTopics(Consumer<?, ?> consumer, List<TopicPartition> partitions) {
+        var committed = consumer.committed(Set.copyOf(partitions));
+        var read = partitions.stream()
+                .filter(partition -> committed.get(partition) != null)
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
+        return partitions.stream()
+                .filter(partition -> !read.contains(partition.topic()))
+                .collect(Collectors.toSet());
+    }
+
     /** Commits the ends of partitions without an offset; otherwise their next owner would start at a later end. */
-    private void startAtEnd(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
+    private void startAtEnd(Consumer<?, ?> consumer, Collection<TopicPartition> assigned, Set<TopicPartition> unread) {
         var committed = consumer.committed(Set.copyOf(assigned));
         committed.forEach((partition, offset) -> {
             if (offset != null) {
@@ -210,6 +230,7 @@ public final class ConsumerGroupConsumption {
         });
         consumer.endOffsets(assigned.stream()
                         .filter(partition -> committed.get(partition) == null)
+                        .filter(partition -> unread.contains(partition) || starts.containsKey(partition))
                         .toList())
                 .forEach((partition, end) -> {
                     long start = starts.merge(partition, end, Math::min);

@@ -21,13 +21,18 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -89,9 +94,10 @@ public final class ShareGroupConsumption {
     /**
      * Lets a new share group start where the request says. Members can't choose that themselves.
      *
+     * @return whether it was missing
      * @throws TakhinException with CONFLICT if the group has another protocol
      */
-    public static void createIfMissing(
+    public static boolean createIfMissing(
             Invocation invocation, AdminClient client, String group, ConsumeRequest request, Duration timeout) {
         try {
             var protocol = client.call(AdminMethods.GROUP_DESCRIBE, new ConsumerGroupDescribe.Request(group), timeout)
@@ -103,6 +109,7 @@ public final class ShareGroupConsumption {
             if (request.from().equals(OffsetSpec.START)) {
                 warnOfNewTopics(invocation, client, group, request, timeout);
             }
+            return false;
         } catch (TakhinException e) {
             if (e.error().code() != ErrorCode.NOT_FOUND) {
                 throw e;
@@ -112,6 +119,7 @@ public final class ShareGroupConsumption {
                     new ConsumerGroupSeek.Request(
                             group, request.topics(), List.of(), request.from(), null, false, true),
                     timeout);
+            return true;
         }
     }
 
@@ -151,9 +159,10 @@ public final class ShareGroupConsumption {
     /**
      * Joins the share group and prints records until a stop condition holds or the process is interrupted.
      *
+     * @param isNew whether this command has created the group
      * @throws TakhinException if the group can't be joined
      */
-    public static void run(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer)
+    public static void run(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer, boolean isNew)
             throws IOException, InterruptedException {
         LibraryLogs.disable();
         RecordOutput.warnOfSocket(invocation, request);
@@ -163,6 +172,9 @@ public final class ShareGroupConsumption {
                 new ByteArrayDeserializer())) {
             try (var output = new RecordOutput(writer, invocation, null)) {
                 ConsumerGroupConsumption.requireCluster(request);
+                if (isNew && !request.fromEnd()) {
+                    startLaterPartitionsAtFirst(invocation, request);
+                }
                 new ShareGroupConsumption(invocation, request, output, consumer).consume();
             } finally {
                 Thread.interrupted(); // leaving the group needs the network
@@ -173,6 +185,32 @@ public final class ShareGroupConsumption {
             throw new InterruptedException();
         } catch (KafkaException e) {
             throw ConsumerGroupConsumption.translated(e, request);
+        }
+    }
+
+    /** By default a share group skips the first records of added partitions, and of topics that are created again. */
+    private static void startLaterPartitionsAtFirst(Invocation invocation, ConsumerGroupRequest request)
+            throws InterruptedException {
+        var group = new ConfigResource(ConfigResource.Type.GROUP, request.group());
+        var earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
+        try (var admin = ConsumerGroupConsumption.admin(request)) {
+            var present = admin.describeConfigs(List.of(group))
+                    .all()
+                    .get()
+                    .values()
+                    .iterator()
+                    .next()
+                    .get(earliest.name());
+            if (present.source() != ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG) {
+                admin.incrementalAlterConfigs(
+                                Map.of(group, List.of(new AlterConfigOp(earliest, AlterConfigOp.OpType.SET))))
+                        .all()
+                        .get();
+            }
+        } catch (ExecutionException e) {
+            invocation.warn("could not set share.auto.offset.reset=earliest, so the group may skip the first records of"
+                    + " partitions that are added later: "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         }
     }
 

@@ -26,7 +26,10 @@ public record ConsumeRequest(
         @Doc("Whether to wait for topics that do not exist yet.")
         boolean waitTopic,
 
-        @Doc("Where to continue a stream that was lost, instead of partitions, from and to.") @Nullable
+        @Doc("Where to continue a stream that was lost, instead of partitions, from and to."
+                + " A stream of batches without partitions and an end fails with a retryable conflict when a topic"
+                + " grows; it is continued with the new partitions after these.")
+        @Nullable
         List<ConsumeMessage.Range> ranges,
 
         @Doc("Lets the node select the records; absent to get the batches as they are stored.") @Nullable

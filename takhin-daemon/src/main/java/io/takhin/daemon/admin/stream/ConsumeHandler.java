@@ -4,6 +4,8 @@ import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.config.Limit;
+import io.takhin.common.error.AdminError;
+import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
@@ -23,9 +25,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Opens consume streams: resolves the topics, waits for missing ones if requested, and starts a session. */
@@ -106,8 +110,10 @@ final class ConsumeHandler implements Streams.StreamHandler {
                                 found -> new Matches(found, contents, ports.decompression(), memory.consume(), out)));
                 if (newest > 0) {
                     runNewest(session, ranges.get(), newest);
+                } else if (Ranges.followsAll(request)) {
+                    follow(session, ranges.get());
                 } else {
-                    session.run(ranges.get());
+                    session.run(ranges.get(), () -> {});
                 }
             } catch (TakhinException e) {
                 out.send(new ConsumeMessage.Failed(e.error()));
@@ -117,6 +123,35 @@ final class ConsumeHandler implements Streams.StreamHandler {
             out.flush();
         } finally {
             slots.release();
+        }
+    }
+
+    /** Ends the stream when a topic gets further partitions, so that the client continues with them. */
+    private void follow(ConsumeSession session, Ranges.Pinned ranges) throws IOException, InterruptedException {
+        var counts = Ranges.partitionCounts(ranges.ranges());
+        var ids = ranges.cursors().stream()
+                .map(cursor -> cursor.partition.topicId())
+                .distinct()
+                .toList();
+        var changed = new AtomicBoolean(true);
+        try (var _ = ports.state().onMetadata(_ -> changed.set(true))) {
+            session.run(ranges, () -> {
+                if (changed.getAndSet(false)) {
+                    ids.forEach(
+                            id -> ports.state().metadata().topic(id).ifPresent(topic -> requireCount(topic, counts)));
+                }
+            });
+        }
+    }
+
+    private static void requireCount(TopicState topic, Map<String, Integer> counts) {
+        if (topic.partitionCount() > counts.getOrDefault(topic.name(), 0)) {
+            throw new TakhinException(new AdminError(
+                    ErrorCode.CONFLICT,
+                    "topic " + topic.name() + " has new partitions",
+                    true,
+                    Applied.NO,
+                    "continue the stream"));
         }
     }
 

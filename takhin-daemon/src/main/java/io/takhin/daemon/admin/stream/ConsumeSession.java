@@ -71,8 +71,11 @@ final class ConsumeSession {
         }
     }
 
-    /** Serves the stream until the end offsets of all partitions are reached. */
-    void run(Ranges.Pinned pinned) throws IOException, InterruptedException {
+    /**
+     * Serves the stream until the end offsets of all partitions are reached. {@code check} runs before each read, and
+     * can end it with an error.
+     */
+    void run(Ranges.Pinned pinned, Runnable check) throws IOException, InterruptedException {
         out.send(new ConsumeMessage.Opened(pinned.ranges()));
         out.flush();
         var subscriptions = new ArrayList<Subscription>();
@@ -85,7 +88,7 @@ final class ConsumeSession {
                     enqueue(cursor);
                 }
             }
-            serve(open);
+            serve(open, check);
             out.send(new ConsumeMessage.Ended());
         } finally {
             subscriptions.forEach(Subscription::close);
@@ -147,11 +150,12 @@ final class ConsumeSession {
         }
     }
 
-    private void serve(int cursors) throws IOException, InterruptedException {
+    private void serve(int cursors, Runnable check) throws IOException, InterruptedException {
         int open = cursors;
         while (open > 0) {
             var cursor = ready.poll(Streams.ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             access.require();
+            check.run();
             if (cursor == null) {
                 out.send(new ConsumeMessage.Alive());
                 out.flush();

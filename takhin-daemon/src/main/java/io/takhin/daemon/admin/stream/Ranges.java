@@ -13,7 +13,11 @@ import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.log.Isolation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Determines where a consume stream starts and ends in each partition. */
@@ -26,7 +30,8 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
     Pinned of(List<TopicState> topics) {
         var continued = request.ranges();
         if (continued != null) {
-            return continued(continued, topics);
+            return continued(
+                    Stream.concat(continued.stream(), added(continued, topics)).toList(), topics);
         }
         var isolation = isolation(request.readCommitted());
         var ids = new ArrayList<PartitionId>();
@@ -61,6 +66,39 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
             ranges.add(range);
         }
         return new Pinned(List.copyOf(ranges), List.copyOf(cursors));
+    }
+
+    /** Whether the stream has no end, and is for the batches of all partitions, also of those that are added. */
+    static boolean followsAll(ConsumeRequest request) {
+        var ranges = Objects.requireNonNullElse(request.ranges(), List.<ConsumeMessage.Range>of());
+        return request.to() == null
+                && request.partitions().isEmpty()
+                && ranges.stream().allMatch(range -> range.end() == null)
+                && (request.search() == null || !request.search().asText());
+    }
+
+    /** The partitions that were added since a stream began. All of their records are newer than that. */
+    private Stream<ConsumeMessage.Range> added(List<ConsumeMessage.Range> known, List<TopicState> topics) {
+        if (!followsAll(request)) {
+            return Stream.empty();
+        }
+        var counts = partitionCounts(known);
+        return topics.stream()
+                .flatMap(topic -> IntStream.range(
+                                counts.getOrDefault(topic.name(), Integer.MAX_VALUE), topic.partitionCount())
+                        .mapToObj(number -> new ConsumeMessage.Range(
+                                topic.name(),
+                                number,
+                                0,
+                                null,
+                                topic.generation(number).lastRecovery().orElse(null))));
+    }
+
+    /** For each topic, the number after the highest of its partitions. */
+    static Map<String, Integer> partitionCounts(List<ConsumeMessage.Range> ranges) {
+        return ranges.stream()
+                .collect(Collectors.toMap(
+                        ConsumeMessage.Range::topic, range -> Math.max(0, range.partition() + 1), Math::max));
     }
 
     private static Pinned continued(List<ConsumeMessage.Range> ranges, List<TopicState> topics) {

@@ -1,0 +1,102 @@
+package io.takhin.cli.record.consume;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.Daemons;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No kind of reader skips the records of a partition that is added after it has begun. */
+@Tag("long")
+class AddedPartitionsIT {
+
+    private static final Daemons DAEMONS = new Daemons();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        DAEMONS.startVoters(directory, 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        DAEMONS.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plain, --from=start", "searched, --grep=x", "grouped, --group=g", "shared, --share=s"})
+    void aRunningCommandReadsThem(String topic, String option) throws Exception {
+        // Given
+        run("topic", "create", topic, "-p", "1");
+        write(topic, 0);
+        var out = new ByteArrayOutputStream();
+        var reader = DAEMONS.cli(1).withRealTimeouts().writingTo(out);
+        var ended = CompletableFuture.supplyAsync(
+                () -> reader.run("consume", topic, option, "-n", "2", "--timeout", "2m"), Thread::startVirtualThread);
+        Daemons.await("the first record", () -> out.size() > 0 || ended.isDone());
+
+        // When
+        addPartitionWithRecord(topic);
+
+        // Then
+        assertEquals(ExitCode.OK, ended.get(), reader::err);
+        assertEquals("x0\nx1\n", out.toString(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aGroupThatBeganAtTheEndReadsThem() throws Exception {
+        // Given
+        run("topic", "create", "late", "-p", "1");
+        write("late", 0);
+        assertEquals("", run("consume", "late", "--group", "late", "--from", "end", "--idle", "1s"));
+
+        // When
+        addPartitionWithRecord("late");
+
+        // Then
+        assertEquals("x1\n", run("consume", "late", "--group", "late", "--from", "end", "--idle", "1s"));
+    }
+
+    /** Not by commands, which would replace the standard streams while the reader uses them. */
+    private static void addPartitionWithRecord(String topic) throws Exception {
+        try (var admin = Admin.create(settings())) {
+            admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+        }
+        write(topic, 1);
+    }
+
+    private static void write(String topic, int partition) throws Exception {
+        try (var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, partition, null, "x" + partition))
+                    .get();
+        }
+    }
+
+    private static Map<String, Object> settings() {
+        return Map.of("bootstrap.servers", DAEMONS.kafka(1));
+    }
+
+    private static String run(String... words) {
+        var cli = DAEMONS.cli(1).withRealTimeouts();
+        assertEquals(ExitCode.OK, cli.run(words), cli::err);
+        return cli.out();
+    }
+}
