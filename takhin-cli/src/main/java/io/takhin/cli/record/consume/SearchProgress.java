@@ -31,7 +31,7 @@ final class SearchProgress {
 
     /** Notes what remains of a range. */
     void at(int index, Range rest) {
-        remaining.addAll(ranges.subList(remaining.size(), ranges.size()));
+        addNewRanges();
         searched += size(remaining.set(index, rest)) - size(rest);
         if (total > 0) {
             bar.at(searched, total, this::done, this::done);
@@ -43,12 +43,18 @@ final class SearchProgress {
         bar.clear();
     }
 
+    /** The stream's list grows when partitions are added. */
+    private void addNewRanges() {
+        remaining.addAll(ranges.subList(remaining.size(), ranges.size()));
+    }
+
     private String done() {
         return "searched " + searched + " of " + Text.count(total, "offset");
     }
 
     /** What was searched and what was not, for a search that ends early. */
     String incomplete() {
+        addNewRanges();
         boolean follows = remaining.stream().anyMatch(range -> range.end() == null);
         var rest =
                 remaining.stream().filter(range -> follows || size(range) > 0).toList();

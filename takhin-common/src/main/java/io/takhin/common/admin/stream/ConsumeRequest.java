@@ -27,7 +27,7 @@ public record ConsumeRequest(
         boolean waitTopic,
 
         @Doc("Where to continue a stream that was lost, instead of partitions, from and to."
-                + " A stream of batches without partitions and an end fails with a retryable conflict when a topic"
+                + " A stream without partitions and an end fails with a retryable conflict when a topic"
                 + " grows; it is continued with the new partitions after these.")
         @Nullable
         List<ConsumeMessage.Range> ranges,

@@ -68,13 +68,12 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         return new Pinned(List.copyOf(ranges), List.copyOf(cursors));
     }
 
-    /** Whether the stream has no end, and is for the batches of all partitions, also of those that are added. */
+    /** Whether the stream has no end, and is for all partitions, also of those that are added. */
     static boolean followsAll(ConsumeRequest request) {
         var ranges = Objects.requireNonNullElse(request.ranges(), List.<ConsumeMessage.Range>of());
         return request.to() == null
                 && request.partitions().isEmpty()
-                && ranges.stream().allMatch(range -> range.end() == null)
-                && (request.search() == null || !request.search().asText());
+                && ranges.stream().allMatch(range -> range.end() == null);
     }
 
     /** The partitions that were added since a stream began. All of their records are newer than that. */
