@@ -14,6 +14,7 @@ import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.topic.TopicTrim;
+import io.takhin.common.admin.transaction.TransactionList;
 import io.takhin.common.model.OffsetSpec;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -60,11 +61,13 @@ class HandoverCommandsIT {
             run("topic", "create", "orders", "-p", "" + PARTITIONS);
             run("topic", "create", "trimmed", "-p", "" + PARTITIONS);
             GROUPS.forEach(group -> run("group", "seek", group, "-t", "orders", "--to", "start"));
+            startTransactionCoordinators();
             var pipe = Pipe.open();
             var produce = daemons.cli(2).in(Channels.newInputStream(pipe.source()));
             var code = background(() -> produce.run("produce", "orders", "-f", "%k\\t%v\\n", "--timeout", "10m"));
             var lines = background(() -> write(Channels.newOutputStream(pipe.sink())));
-            var readers = List.of(background(this::listGroups), background(this::trim));
+            var readers =
+                    List.of(background(this::listGroups), background(this::listTransactions), background(this::trim));
 
             // When
             try {
@@ -120,6 +123,23 @@ class HandoverCommandsIT {
                     listed.groups().stream().map(ConsumerGroupSummary::name).toList());
         }
         return true;
+    }
+
+    private boolean listTransactions() {
+        while (!ended) {
+            assertEquals(
+                    List.of(),
+                    call(AdminMethods.TRANSACTION_LIST, new TransactionList.Request())
+                            .transactions());
+        }
+        return true;
+    }
+
+    private void startTransactionCoordinators() {
+        Map<String, Object> settings = Map.of("bootstrap.servers", daemons.kafka(1), "transactional.id", "idle");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+        }
     }
 
     /** The end that a trim finds includes the record that was acknowledged just before. */

@@ -3,8 +3,11 @@ package io.takhin.daemon.kafka.txn;
 import io.takhin.common.admin.transaction.TransactionList;
 import io.takhin.common.admin.transaction.TransactionList.Partition;
 import io.takhin.common.admin.transaction.TransactionList.Transaction;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.RetriableException;
 
 /** Lists transactions for operators. */
 public final class OpenTransactions {
@@ -13,7 +16,10 @@ public final class OpenTransactions {
 
     private OpenTransactions() {}
 
-    /** The transactions that this node coordinates and that have not ended, oldest first; at most 1000. */
+    /**
+     * The transactions that this node coordinates and that have not ended, oldest first; at most 1000. Fails with
+     * NO_LEADER while a coordinator moves.
+     */
     public static CompletableFuture<TransactionList.Reply> of(TxnCoordinator coordinator) {
         return coordinator
                 .list()
@@ -22,7 +28,14 @@ public final class OpenTransactions {
                         .sorted(Comparator.comparingLong(Txn::startMs))
                         .limit(SHOWN_MAX)
                         .map(OpenTransactions::shown)
-                        .toList()));
+                        .toList()))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translated(failure)));
+    }
+
+    private static Throwable translated(Throwable failure) {
+        return TxnErrors.of(failure).exception() instanceof RetriableException
+                ? TakhinException.of(ErrorCode.NO_LEADER, "a transaction coordinator is moving or loading", failure)
+                : failure;
     }
 
     private static Transaction shown(Txn txn) {
