@@ -60,7 +60,10 @@ public final class ConsumerGroupConsumption {
 
     private int counted;
 
-    /** Where each partition began for this member, in case that its committed offset gets lost. */
+    /**
+     * Where a partition begins if it has no committed offset, or loses it. Ends are taken before the join, which can be
+     * slow.
+     */
     private final Map<TopicPartition, Long> starts = new HashMap<>();
 
     private Map<TopicPartition, Long> ends = Map.of();
@@ -153,7 +156,9 @@ public final class ConsumerGroupConsumption {
                 .map(info -> new TopicPartition(info.topic(), info.partition()))
                 .toList();
         ends = request.toEnd() ? consumer.endOffsets(partitions) : Map.of();
-        var unread = request.fromEnd() ? ofUnreadTopics(consumer, partitions) : Set.<TopicPartition>of();
+        if (request.fromEnd()) {
+            starts.putAll(consumer.endOffsets(ofUnreadTopics(consumer, partitions)));
+        }
         consumer.subscribe(request.topics(), new ConsumerRebalanceListener() {
             @Override
             public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
@@ -176,7 +181,7 @@ public final class ConsumerGroupConsumption {
                 positions.assigned(assigned);
                 consumer.pause(assigned);
                 if (request.fromEnd()) {
-                    startAtEnd(consumer, assigned, unread);
+                    startAtEnd(consumer, assigned);
                 }
                 lastNs = clock.getAsLong();
             }
@@ -221,7 +226,7 @@ public final class ConsumerGroupConsumption {
     }
 
     /** Commits the ends of partitions without an offset; otherwise their next owner would start at a later end. */
-    private void startAtEnd(Consumer<?, ?> consumer, Collection<TopicPartition> assigned, Set<TopicPartition> unread) {
+    private void startAtEnd(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
         var committed = consumer.committed(Set.copyOf(assigned));
         committed.forEach((partition, offset) -> {
             if (offset != null) {
@@ -230,7 +235,7 @@ public final class ConsumerGroupConsumption {
         });
         consumer.endOffsets(assigned.stream()
                         .filter(partition -> committed.get(partition) == null)
-                        .filter(partition -> unread.contains(partition) || starts.containsKey(partition))
+                        .filter(starts::containsKey)
                         .toList())
                 .forEach((partition, end) -> {
                     long start = starts.merge(partition, end, Math::min);

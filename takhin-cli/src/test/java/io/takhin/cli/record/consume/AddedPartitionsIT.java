@@ -8,12 +8,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** No kind of reader skips the records of a partition that is added after it has begun. */
+/** No kind of reader skips the partitions or records that are added after it has begun. */
 @Tag("long")
 class AddedPartitionsIT {
 
@@ -71,6 +75,46 @@ class AddedPartitionsIT {
 
         // Then
         assertEquals("x1\n", run("consume", "late", "--group", "late", "--from", "end", "--idle", "1s"));
+    }
+
+    @Test
+    void theEndIsThatOfTheStartAlsoIfTheJoinIsSlow() throws Exception {
+        // Given a member that holds up the rebalance
+        run("topic", "create", "slow", "-p", "1");
+        run("topic", "create", "other", "-p", "1");
+        var reader = DAEMONS.cli(1).withRealTimeouts();
+        Map<String, Object> member = Map.of("bootstrap.servers", DAEMONS.kafka(1), "group.id", "slow");
+        CompletableFuture<ExitCode> ended;
+        try (var holder = new KafkaConsumer<>(member, new StringDeserializer(), new StringDeserializer());
+                var admin = Admin.create(settings())) {
+            holder.subscribe(List.of("other"));
+            Daemons.await(
+                    "the first member",
+                    () -> holder.poll(Duration.ofMillis(100)).isEmpty()
+                            && !holder.assignment().isEmpty());
+            ended = CompletableFuture.supplyAsync(
+                    () -> reader.run("consume", "slow", "--group", "slow", "--from", "end", "--idle", "1s"),
+                    Thread::startVirtualThread);
+            Daemons.await("the second member", () -> members(admin, "slow") == 2);
+
+            // When
+            write("slow", 0);
+        }
+
+        // Then
+        assertEquals(ExitCode.OK, ended.get(), reader::err);
+        assertEquals("x0\n", reader.out());
+    }
+
+    private static int members(Admin admin, String group) {
+        var described = admin.describeConsumerGroups(List.of(group))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        return described.values().stream()
+                .mapToInt(each -> each.members().size())
+                .sum();
     }
 
     /** Not by commands, which would replace the standard streams while the reader uses them. */
