@@ -1,6 +1,7 @@
 #include "arguments.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -158,4 +159,12 @@ bool read_file_list(const char *directory, char **class_path) {
     free(list);
     *class_path = jars;
     return intact;
+}
+
+void reserve_standard_streams(void) {
+    for (int stream = 0; stream <= 2; stream++) {
+        if (fcntl(stream, F_GETFD) < 0 && open("/dev/null", stream == 1 ? O_RDONLY : O_WRONLY) != stream) {
+            die("a standard stream is closed, and /dev/null can't be opened.");
+        }
+    }
 }

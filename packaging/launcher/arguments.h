@@ -38,4 +38,7 @@ bool chooses_collector(const char *text);
  * replaced (JDK-8377932). Dies when the list is unreadable or names no jar. */
 bool read_file_list(const char *directory, char **class_path);
 
+/* Keeps the next file that is opened from becoming a standard stream that was closed. Input and output still fail. */
+void reserve_standard_streams(void);
+
 #endif

@@ -60,6 +60,7 @@ static void list_candidates(char *candidates[CANDIDATES]) {
 }
 
 int main(int argc, char **argv) {
+    reserve_standard_streams();
     struct archive archive = open_archive();
     char *candidates[CANDIDATES] = {0};
     char *reasons = format_text("%s", "");

@@ -196,6 +196,7 @@ static void require_working_directory(void) {
 }
 
 int main(int argc, char **argv) {
+    reserve_standard_streams();
     require_working_directory();
     bool serve = argc > 1 && is_serve(argv + 1);
     const char *directory = installation_directory();

@@ -17,7 +17,10 @@ final class Main {
         ManagementFactory.getRuntimeMXBean()
                 .getInputArguments()
                 .forEach(option -> System.out.println("option " + option));
-        if (words.length == 2 && words[0].equals("exit")) {
+        if (words.length == 1 && words[0].equals("read")) {
+System.out.println("input " + System.in.read());
+}
+if (words.length == 2 && words[0].equals("exit")) {
             System.exit(Integer.parseInt(words[1]));
         }
         if (words.length > 0 && words[words.length - 1].equals("wait")) {

@@ -54,6 +54,10 @@ for option in -Dmine -Dtool -Djdk -Dold -Dlevel 'Picked up'; do lacks "$out" "$o
 test='a client is told which streams are terminals'
 has "$("$takhin" topic list </dev/null 2>/dev/null)" 'option -Dtakhin.terminals='
 
+test='no file takes the place of a closed standard input'
+has "$("$takhin" read <<<A)" 'input 65'
+has "$("$takhin" read <&- 2>&1)" 'Exception in thread "main" java.io.IOException: Bad file descriptor'
+
 test='a deleted working directory is one clear error'
 status=0
 out=$(mkdir "$work/gone" && cd "$work/gone" && rmdir "$work/gone" && "$takhin" topic list 2>&1) || status=$?
