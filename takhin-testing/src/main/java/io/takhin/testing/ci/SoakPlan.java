@@ -48,6 +48,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             daemon("CrashIT", "faults=10"),
             daemon("MovingNodesIT"),
             run("takhin-cli", "HandoverCommandsIT", "rounds=6"),
+            run("takhin-cli", "OvertakenReadersIT#eachOffset*"),
             simulation("ApplyFuzzTest", "fuzz.entries=20000"),
             daemon("ShareGroupFaultsIT#*OverCrashesAndTransfers"),
             simulation("RequestParserFuzzTest", "fuzz=200000"),

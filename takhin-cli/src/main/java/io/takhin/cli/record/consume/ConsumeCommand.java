@@ -154,13 +154,15 @@ public record ConsumeCommand(Clients clients) implements Command {
                 .details("Prints records as they arrive, in order for each partition. By default it starts at the first"
                         + " record and follows until Ctrl-C. --from and --to are evaluated once, at the start; an"
                         + " empty range prints nothing and exits 0. --to N ends earlier in a partition with fewer"
-                        + " records. If the node fails, the command continues at another one, each record once.")
+                        + " records, and --to end at a transaction that is still open. If the node fails, the"
+                        + " command continues at another one, each record once.")
                 .details(
                         "In a pipe each value is a line. On a terminal partition, offset, time, headers and key precede"
                                 + " the value, JSON is indented, and control characters are escaped.")
-                .details(
-                        "Exits 9 if the deadline passes before -n records have arrived or --to is reached, and 0 if the"
-                                + " reader of its output closes the pipe.")
+                .details("Exits 9 if the deadline passes before -n records have arrived or --to is reached, and 0 if"
+                        + " the reader of its output closes the pipe. Except with --share, a warning names the"
+                        + " offsets that retention or a trim has deleted before they were read; with --to, it then"
+                        + " exits 11 if they existed at its start.")
                 .details("-o jsonl and -o json print a JSON object per record, which \"takhin produce -f jsonl\" turns"
                         + " into exactly the same record. -o yaml prints a list, -o wide a table, -o name only"
                         + " TOPIC/PARTITION/OFFSET.")
@@ -207,7 +209,12 @@ public record ConsumeCommand(Clients clients) implements Command {
                         PREFETCH,
                         DECODE,
                         SCHEMA_REGISTRY)
-                .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER, ExitCode.BAD_DATA, ExitCode.INTERRUPTED)
+                .exits(
+                        ExitCode.NOT_FOUND,
+                        ExitCode.NO_LEADER,
+                        ExitCode.PARTIAL,
+                        ExitCode.BAD_DATA,
+                        ExitCode.INTERRUPTED)
                 .example("takhin consume orders --from end", "follow new records")
                 .example("takhin consume orders --to end > orders.txt", "save all values, one per line")
                 .example("takhin consume orders --tail 10", "the ten newest records")

@@ -6,6 +6,7 @@ import io.takhin.cli.progress.ProgressBar;
 import io.takhin.cli.record.Progress;
 import io.takhin.cli.record.batch.BatchReader;
 import io.takhin.cli.record.data.ByteSink;
+import io.takhin.cli.record.data.DeletedOffsets;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.common.admin.client.AdminClient;
@@ -14,6 +15,7 @@ import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.OffsetSpec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,7 @@ final class Consumption {
     private final long countMax;
     private final Optional<Duration> timeout;
     private final Progress progress;
+    private final DeletedOffsets deleted;
     private final long deadlineNs;
     private final BatchReader reader = new BatchReader();
     private final MutableRecord record = new MutableRecord();
@@ -49,6 +52,7 @@ final class Consumption {
         this.writer = writer;
         this.countMax = countMax.orElse(Long.MAX_VALUE);
         this.timeout = timeout;
+        this.deleted = new DeletedOffsets(invocation::warn);
         this.progress = new Progress(
                 invocation, "consumed", 0, invocation.console().attached().out());
         this.deadlineNs = invocation.console().nanoTime().getAsLong()
@@ -62,10 +66,15 @@ final class Consumption {
             if (request.search() != null) {
                 search = Optional.of(new SearchProgress(new ProgressBar(invocation), stream.ranges()));
             }
+            if (request.from().kind() == OffsetSpec.Kind.OFFSET) {
+                stream.ranges().forEach(range -> report(range, request.from().value(), range.start()));
+            }
             writer.start(sink);
             complete = copy(stream);
             if (!complete) {
                 tooLate(request);
+            } else if (request.to() != null) {
+                deleted.requireNoneMissed();
             }
         } catch (TakhinException e) {
             if (Thread.interrupted()) {
@@ -100,11 +109,17 @@ final class Consumption {
                 // The progress of a search can arrive without a pause, and its matches must not wait for one.
                 flush();
                 int range = frame.get().partition();
+                stream.deleted().ifPresent(gap -> report(stream.ranges().get(range), gap.start(), gap.end()));
                 search.ifPresent(known -> known.at(range, stream.remaining(range)));
             } else if (search.isEmpty()) {
                 progress.at(count, bytes);
             }
         }
+    }
+
+    private void report(Range range, long start, long end) {
+        search.ifPresent(SearchProgress::clear);
+        deleted.report(range.topic(), range.partition(), start, end, range.start());
     }
 
     /** The remaining time in ns. */
@@ -149,8 +164,9 @@ final class Consumption {
         record.partition(range.partition());
         reader.reset(frame.batches());
         while (next(range)) {
+            boolean awaited = stream.awaits(frame.partition(), record.offset());
             stream.read(frame.partition(), record.offset());
-            if (record.offset() >= range.start() && record.offset() < end) {
+            if (awaited && record.offset() < end) {
                 int before = sink.size();
                 writer.write(record, sink);
                 bytes += sink.size() - before;

@@ -3,6 +3,7 @@ package io.takhin.cli.record.consume;
 import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.ConsumeStream;
+import io.takhin.common.admin.stream.ConsumeMessage.Deleted;
 import io.takhin.common.admin.stream.ConsumeMessage.Range;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
@@ -89,6 +90,16 @@ final class ResumableStream implements AutoCloseable {
         }
     }
 
+    /** Whether an offset is not before the next one of its range. A batch can begin earlier. */
+    boolean awaits(int range, long offset) {
+        return offset >= next[range];
+    }
+
+    /** See {@link ConsumeStream#deleted}. */
+    Optional<Deleted> deleted() {
+        return stream.deleted();
+    }
+
     /** See {@link ConsumeStream#remaining}. */
     Range remaining(int range) {
         return stream.remaining(range);
@@ -104,6 +115,7 @@ final class ResumableStream implements AutoCloseable {
             if (frame.isPresent() && !frame.get().batches().hasRemaining()) {
                 int range = frame.get().partition();
                 read(range, remaining(range).start() - 1);
+                deleted().ifPresent(offsets -> read(range, offsets.end() - 1));
             }
             return frame;
         } catch (TakhinException e) {

@@ -4,6 +4,7 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.console.LibraryLogs;
 import io.takhin.cli.console.OutputPipe;
 import io.takhin.cli.output.Text;
+import io.takhin.cli.record.data.DeletedOffsets;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -52,6 +53,8 @@ public final class ConsumerGroupConsumption {
     private final RecordOutput output;
     private final @Nullable OutputPipe pipe;
     private final Commits commits;
+    private final DeletedOffsets deleted;
+    private final OffsetGaps gaps;
     private final LongSupplier clock;
     private final FirstPositions positions = new FirstPositions();
 
@@ -76,6 +79,8 @@ public final class ConsumerGroupConsumption {
     private ConsumerGroupConsumption(Invocation invocation, ConsumerGroupRequest request, RecordOutput output) {
         this.request = request;
         this.output = output;
+        this.deleted = new DeletedOffsets(invocation::warn);
+        this.gaps = new OffsetGaps(deleted);
         this.pipe = OutputPipe.of(invocation.console()).orElse(null);
         this.clock = invocation.console().nanoTime();
         this.commits = request.manual() ? Commits.manual(invocation.console().in()) : Commits.automatic();
@@ -97,7 +102,11 @@ public final class ConsumerGroupConsumption {
 
             try (var output = new RecordOutput(writer, invocation, window.orElse(null))) {
                 requireCluster(request);
-                new ConsumerGroupConsumption(invocation, request, output).consume(consumer);
+                var member = new ConsumerGroupConsumption(invocation, request, output);
+                member.consume(consumer);
+                if (member.count == 0 && member.commits.isEnded()) {
+                    invocation.warn("nothing was read, because --commit manual stops at the end of standard input");
+                }
             } finally {
                 Thread.interrupted(); // leaving the group needs the network
                 consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
@@ -155,7 +164,10 @@ public final class ConsumerGroupConsumption {
                 .flatMap(topic -> consumer.partitionsFor(topic).stream())
                 .map(info -> new TopicPartition(info.topic(), info.partition()))
                 .toList();
-        ends = request.toEnd() ? consumer.endOffsets(partitions) : Map.of();
+        if (request.toEnd()) {
+            ends = consumer.endOffsets(partitions);
+            gaps.pin(consumer.beginningOffsets(partitions), ends);
+        }
         if (request.fromEnd()) {
             starts.putAll(consumer.endOffsets(ofUnreadTopics(consumer, partitions)));
         }
@@ -183,6 +195,7 @@ public final class ConsumerGroupConsumption {
                 if (request.fromEnd()) {
                     startAtEnd(consumer, assigned);
                 }
+                gaps.assigned(consumer, assigned, starts);
                 lastNs = clock.getAsLong();
             }
         });
@@ -207,7 +220,9 @@ public final class ConsumerGroupConsumption {
             if (count >= request.countMax().orElse(Long.MAX_VALUE)
                     || (pipe != null && pipe.isClosed())
                     || isOver(consumer, partitions, startNs)) {
+                gaps.ended(consumer);
                 finish(consumer, startNs);
+                deleted.requireNoneMissed();
                 return;
             }
         }
@@ -247,7 +262,9 @@ public final class ConsumerGroupConsumption {
     /** Writes the records that are wanted, and commits them as they reach the reader. */
     private void write(Consumer<?, ?> consumer, ConsumerRecords<byte[], byte[]> records, long startNs)
             throws IOException, InterruptedException {
-        writing = positions.confirmed(consumer, records).stream()
+        var confirmed = positions.confirmed(consumer, records);
+        gaps.polled(consumer, records, confirmed);
+        writing = confirmed.stream()
                 .flatMap(partition -> records.records(partition).stream()
                         .filter(record -> !request.toEnd() || record.offset() < ends.getOrDefault(partition, 0L)))
                 .limit(request.countMax().orElse(Long.MAX_VALUE) - count)
@@ -387,8 +404,8 @@ public final class ConsumerGroupConsumption {
                         code == ErrorCode.UNAUTHENTICATED
                                 ? "log in again with: takhin login USER"
                                 : code == ErrorCode.DEADLINE
-                                        ? "check that the advertised addresses lead to the nodes, and see: takhin"
-                                                + " health"
+                                        ? "check that the topics still exist and the advertised addresses lead to the"
+                                                + " nodes, and see: takhin health"
                                         : "see: takhin group describe " + request.group());
     }
 }

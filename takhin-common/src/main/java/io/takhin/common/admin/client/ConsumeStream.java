@@ -35,6 +35,11 @@ public interface ConsumeStream extends AutoCloseable {
         return Expirations.NONE;
     }
 
+    /** The offsets that were deleted ahead of the stream, if the last frame, which has no batches, stands for them. */
+    default Optional<ConsumeMessage.Deleted> deleted() {
+        return Optional.empty();
+    }
+
     @Override
     void close();
 }

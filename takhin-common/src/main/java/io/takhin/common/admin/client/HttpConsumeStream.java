@@ -27,6 +27,7 @@ final class HttpConsumeStream implements ConsumeStream {
     private final ConsumeMessage.Opened opened;
     private final List<ConsumeMessage.Range> remaining;
     private Expirations expirations = Expirations.NONE;
+    private Optional<ConsumeMessage.Deleted> deleted = Optional.empty();
     private boolean ended;
 
     private HttpConsumeStream(Connector connector, Connection connection, ConsumeRequest request, Deadline deadline)
@@ -60,6 +61,7 @@ final class HttpConsumeStream implements ConsumeStream {
                     throw new IOException("the server closed the stream before it was open");
                 case ConsumeMessage.Remaining _,
                         ConsumeMessage.Expired _,
+                        ConsumeMessage.Deleted _,
                         ConsumeMessage.Found _,
                         ConsumeMessage.Skipped _ ->
                     throw new IOException("received results before the stream was open");
@@ -75,6 +77,7 @@ final class HttpConsumeStream implements ConsumeStream {
     @Override
     public Optional<Frame.Batches> next(Duration timeout) {
         var deadline = Deadline.in(timeout);
+        deleted = Optional.empty();
         try {
             while (!ended) {
                 var frame = in.next(deadline).orElseThrow(HttpConsumeStream::tornOff);
@@ -97,6 +100,10 @@ final class HttpConsumeStream implements ConsumeStream {
                         expirations = new Expirations(endOffset, hash);
                         return Optional.of(new Frame.Batches(0, range, ByteBuffer.allocate(0)));
                     }
+                    case ConsumeMessage.Deleted offsets -> {
+                        deleted = Optional.of(offsets);
+                        return Optional.of(new Frame.Batches(0, offsets.range(), ByteBuffer.allocate(0)));
+                    }
                     case ConsumeMessage.Found _, ConsumeMessage.Skipped _ ->
                         throw new IOException("received text instead of batches");
                 }
@@ -117,6 +124,11 @@ final class HttpConsumeStream implements ConsumeStream {
     @Override
     public Expirations expirations() {
         return expirations;
+    }
+
+    @Override
+    public Optional<ConsumeMessage.Deleted> deleted() {
+        return deleted;
     }
 
     @Override

@@ -43,6 +43,15 @@ public sealed interface ConsumeMessage {
             long hash)
             implements ConsumeMessage {}
 
+    @Doc("Offsets that were deleted before the stream reached them. Not sent for a backup or the newest records.")
+    record Deleted(
+            @Doc("The index in the list of ranges.") int range,
+            @Doc("The first offset.") long start,
+
+            @Doc("The offset at which the stream continues.")
+            long end)
+            implements ConsumeMessage {}
+
     @Doc("The end of every partition has been reached.")
     record Ended() implements ConsumeMessage {}
 

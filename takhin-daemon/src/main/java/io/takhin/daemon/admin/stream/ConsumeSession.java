@@ -179,7 +179,11 @@ final class ConsumeSession {
 
     /** Reads a partition once. Returns whether there may be more to read immediately. */
     private boolean readOnce(Cursor cursor) throws IOException, InterruptedException {
+        long expected = cursor.position();
         var read = reader.read(cursor);
+        if (cursor.position() > expected && !backup) {
+            out.send(new ConsumeMessage.Deleted(cursor.index, expected, cursor.position()));
+        }
         if (read.isEmpty()) {
             return false;
         }

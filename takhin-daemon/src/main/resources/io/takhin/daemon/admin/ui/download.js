@@ -68,6 +68,9 @@ export async function saveResults(request, signal, show) {
       size += text.length;
       if (newest && lines.length > newest) size -= lines.sort(newestFirst).pop().text.length;
     }
+    if (type === 'deleted') {
+      throw new CallError({ code: 'partial', message: 'records were deleted before they were read' });
+    }
     if (size > BYTES_MAX) {
       const hint = 'Add -o jsonl to the command, and write its output to a file.';
       throw new CallError({ code: 'refused', message: 'the results are larger than ' + bytes(BYTES_MAX), hint });

@@ -1,0 +1,142 @@
+package io.takhin.cli.record.consume;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliRun;
+import io.takhin.cli.fake.Daemons;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.Endpoint;
+import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.common.admin.topic.TopicTrim;
+import io.takhin.common.model.OffsetSpec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Whenever records are deleted, a reader prints each offset of its range once or names it as deleted, and it exits 0
+ * only if it has printed all that existed at its start.
+ */
+@Tag("long")
+class OvertakenReadersIT {
+
+    private static final Daemons DAEMONS = new Daemons();
+    private static final long SEED = Long.getLong("takhin.seed", 1);
+    private static final Pattern WARNING = Pattern.compile("offsets (\\d+) to (\\d+) of \\w+-(\\d+) were deleted");
+    private static final int PARTITIONS = 3;
+
+    /** For each partition; together far more than the buffers of a connection hold. */
+    private static final int RECORDS = 2000;
+
+    private static final String VALUE = "x".repeat(10_000);
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        System.out.println("-Dtakhin.seed=" + SEED);
+        DAEMONS.startVoters(directory, 1);
+    }
+
+    @AfterAll
+    static void stop() {
+        DAEMONS.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plain, --from=start", "searched, --grep=x", "grouped, --group=g"})
+    void eachOffsetIsPrintedOrNamed(String topic, String option) {
+        // Given trims while the reader's output blocks, the first of which empties a partition
+        fill(topic, RECORDS);
+        var random = new Random(SEED + topic.hashCode());
+        var out = new ByteArrayOutputStream() {
+            private int trims;
+
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                if (trims == 0 || (trims < 6 && random.nextInt(4) == 0)) {
+                    trim(topic, random.nextInt(PARTITIONS), trims++ == 0 ? RECORDS : random.nextInt(RECORDS));
+                }
+                super.write(bytes, from, length);
+            }
+        };
+        var reader = DAEMONS.cli(1).withRealTimeouts().writingTo(out);
+
+        // When
+        var code = reader.run("consume", topic, option, "--to", "end", "-f", "%p:%o %v\\n");
+
+        // Then
+        var printed = out.toString(StandardCharsets.UTF_8).lines().map(line -> line.substring(0, line.indexOf(' ')));
+        var named = WARNING.matcher(reader.err())
+                .results()
+                .flatMap(gap -> offsets(
+                        Integer.parseInt(gap.group(3)),
+                        Integer.parseInt(gap.group(1)),
+                        Integer.parseInt(gap.group(2)) + 1));
+        var all = IntStream.range(0, PARTITIONS).boxed().flatMap(partition -> offsets(partition, 0, RECORDS));
+        assertIterableEquals(
+                all.sorted().toList(), Stream.concat(printed, named).sorted().toList(), reader::err);
+        assertEquals(ExitCode.PARTIAL, code, reader::err);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"offset, --from=2", "commit, --group=commit"})
+    void anEarlierDeletionIsOnlyAWarning(String topic, String option) {
+        // Given
+        fill(topic, 10);
+        run("group", "seek", topic, "-t", topic, "--to", "2");
+        trim(topic, 1, 7);
+
+        // When
+        var reader = run("consume", topic, option, "--to", "end");
+
+        // Then
+        assertEquals(8 + 3 + 8, reader.out().lines().count());
+        assertEquals(
+                List.of("offsets 2 to 6 of " + topic + "-1 were deleted"),
+                WARNING.matcher(reader.err()).results().map(MatchResult::group).toList());
+    }
+
+    private static Stream<String> offsets(int partition, int start, int end) {
+        return IntStream.range(start, end).mapToObj(offset -> partition + ":" + offset);
+    }
+
+    private static void fill(String topic, int records) {
+        run("topic", "create", topic, "-p", "" + PARTITIONS);
+        var lines = (VALUE + "\n").repeat(records).getBytes(StandardCharsets.US_ASCII);
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            var cli = DAEMONS.cli(1).withRealTimeouts().in(new ByteArrayInputStream(lines));
+            assertEquals(ExitCode.OK, cli.run("produce", topic, "-p", "" + partition), cli::err);
+        }
+    }
+
+    /** Not by a command, which would replace the standard streams while the reader uses them. */
+    private static void trim(String topic, int partition, long offset) {
+        var request =
+                new TopicTrim.Request(topic, List.of(partition), new OffsetSpec(OffsetSpec.Kind.OFFSET, offset), false);
+        try (var client = new HttpAdminClient(List.of(Endpoint.parse(DAEMONS.admin(1))))) {
+            client.call(AdminMethods.TOPIC_TRIM, request, Duration.ofMinutes(1));
+        }
+    }
+
+    private static CliRun run(String... words) {
+        var cli = DAEMONS.cli(1).withRealTimeouts();
+        assertEquals(ExitCode.OK, cli.run(words), cli::err);
+        return cli;
+    }
+}
