@@ -79,7 +79,7 @@ public record ConsumerGroupLagCommand(Clients clients) implements Command {
         if (reply.partitions().isEmpty()) {
             // The reply omits topics without permission and deleted ones, so a total of 0 proves nothing.
             var unknown = "the lag is unknown: " + named(reply.name(), reply.share())
-                    + " has no partitions in topics that you may describe";
+                    + " has no offsets, or none in topics that you may describe";
             if (max.isPresent()) {
                 throw TakhinException.of(ErrorCode.NOT_FOUND, unknown).withHint("name its topics with --topic");
             }

@@ -92,7 +92,7 @@ class ConsumerGroupCommandsTest {
 
         // Then
         assertEquals(ExitCode.NOT_FOUND, code);
-        assertTrue(cli.err().contains("no partitions in topics that you may describe"), cli.err());
+        assertTrue(cli.err().contains("no offsets, or none in topics that you may describe"), cli.err());
     }
 
     @Test

@@ -187,7 +187,7 @@ class RecoveredReadersIT {
         var timeout = Duration.ofSeconds(30);
         try (var client = cluster.client(2);
                 var earlier = client.consume(
-                        request.at(List.of(new ConsumeMessage.Range(JOBS.topic(), 0, 8, null, 0))), timeout);
+                        request.at(List.of(new ConsumeMessage.Range(JOBS.topic(), 0, 8, null, 0, null))), timeout);
                 var opened = client.consume(request, timeout);
                 var later = client.consume(request.at(opened.opened().ranges()), timeout)) {
             assertEquals(

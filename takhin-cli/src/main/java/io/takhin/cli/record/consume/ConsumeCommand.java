@@ -160,9 +160,9 @@ public record ConsumeCommand(Clients clients) implements Command {
                         "In a pipe each value is a line. On a terminal partition, offset, time, headers and key precede"
                                 + " the value, JSON is indented, and control characters are escaped.")
                 .details("Exits 9 if the deadline passes before -n records have arrived or --to is reached, and 0 if"
-                        + " the reader of its output closes the pipe. Except with --share, a warning names the"
-                        + " offsets that retention or a trim has deleted before they were read; with --to, it then"
-                        + " exits 11 if they existed at its start.")
+                        + " the reader of its output closes the pipe. Except with --share or --tail, a warning"
+                        + " names the offsets that retention or a trim has deleted before they were read; with"
+                        + " --to, it then exits 11 if they existed at its start.")
                 .details("-o jsonl and -o json print a JSON object per record, which \"takhin produce -f jsonl\" turns"
                         + " into exactly the same record. -o yaml prints a list, -o wide a table, -o name only"
                         + " TOPIC/PARTITION/OFFSET.")
@@ -355,6 +355,11 @@ public record ConsumeCommand(Clients clients) implements Command {
                 for (var topic : request.topics()) {
                     client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), timeout);
                 }
+            } else if (toEnd) {
+                // The ends can be pinned only once the topics exist, for which an empty stream waits.
+                var empty = new ConsumeRequest(request.topics(), List.of(), OffsetSpec.END, OffsetSpec.END, true, true);
+                client.consume(empty, invocation.globals().timeout().orElse(FOR_EVER))
+                        .close();
             }
             isNew = share.isPresent()
                     && ShareGroupConsumption.createIfMissing(invocation, client, share.get(), request, timeout);
@@ -386,7 +391,19 @@ public record ConsumeCommand(Clients clients) implements Command {
                 ShareGroupConsumption.warnOfRest(invocation, clients.call(invocation, AdminMethods.GROUP_LAG, lag));
             }
         } else {
-            ConsumerGroupConsumption.run(invocation, membership, writer);
+            ConsumerGroupConsumption.run(invocation, membership, writer, topic -> topicId(invocation, topic));
+        }
+    }
+
+    private Optional<String> topicId(Invocation invocation, String topic) {
+        try {
+            return Optional.of(clients.call(invocation, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic))
+                    .id());
+        } catch (TakhinException e) {
+            if (e.error().code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 

@@ -67,7 +67,9 @@ final class Consumption {
                 search = Optional.of(new SearchProgress(new ProgressBar(invocation), stream.ranges()));
             }
             if (request.from().kind() == OffsetSpec.Kind.OFFSET) {
-                stream.ranges().forEach(range -> report(range, request.from().value(), range.start()));
+                var to = request.to();
+                long end = to != null && to.kind() == OffsetSpec.Kind.OFFSET ? to.value() : Long.MAX_VALUE;
+                stream.ranges().forEach(range -> report(range, request.from().value(), Math.min(range.start(), end)));
             }
             writer.start(sink);
             complete = copy(stream);

@@ -145,7 +145,8 @@ final class ResumableStream implements AutoCloseable {
                         ranges.get(i).partition(),
                         next[i],
                         ranges.get(i).end(),
-                        Objects.requireNonNullElse(ranges.get(i).recoveryEpoch(), 0)))
+                        Objects.requireNonNullElse(ranges.get(i).recoveryEpoch(), 0),
+                        ranges.get(i).topicId()))
                 .toList());
         long lostNs = System.nanoTime();
         if (lostNs - openedNs > TimeUnit.MILLISECONDS.toNanos(BACKOFF_MAX_MS)) {

@@ -153,6 +153,11 @@ final class Commits {
         return !ready.isEmpty() || (manual && !ended && !pending.isEmpty());
     }
 
+    /** Whether offsets are to be committed. */
+    synchronized boolean hasReady() {
+        return !ready.isEmpty();
+    }
+
     /** Whether no more records should be read for now. */
     synchronized boolean isFull() {
         return manual && pending.size() >= PENDING_MAX;

@@ -14,12 +14,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -28,8 +27,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -43,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroupConsumption {
 
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
     /** Longer than the default max.poll.interval.ms, the longest time that a group waits for a member. */
     private static final Duration JOIN_MAX = Duration.ofMinutes(6);
 
@@ -51,10 +48,12 @@ public final class ConsumerGroupConsumption {
 
     private final ConsumerGroupRequest request;
     private final RecordOutput output;
+    private final Invocation invocation;
     private final @Nullable OutputPipe pipe;
     private final Commits commits;
     private final DeletedOffsets deleted;
     private final OffsetGaps gaps;
+    private final PinnedTopics topics;
     private final LongSupplier clock;
     private final FirstPositions positions = new FirstPositions();
 
@@ -76,9 +75,12 @@ public final class ConsumerGroupConsumption {
     /** When the last record arrived, or the group assigned partitions to this member. */
     private long lastNs;
 
-    private ConsumerGroupConsumption(Invocation invocation, ConsumerGroupRequest request, RecordOutput output) {
+    private ConsumerGroupConsumption(
+            Invocation invocation, ConsumerGroupRequest request, RecordOutput output, PinnedTopics topics) {
+        this.topics = topics;
         this.request = request;
         this.output = output;
+        this.invocation = invocation;
         this.deleted = new DeletedOffsets(invocation::warn);
         this.gaps = new OffsetGaps(deleted);
         this.pipe = OutputPipe.of(invocation.console()).orElse(null);
@@ -89,74 +91,47 @@ public final class ConsumerGroupConsumption {
     /**
      * Joins the group and prints records until a stop condition holds or the process is interrupted.
      *
-     * @throws TakhinException if the group can't be joined or its offsets can't be committed
+     * @param topicIds returns the current id of a topic; empty if it does not exist
+     * @throws TakhinException if a topic is deleted, or the group can't be joined or its offsets can't be committed
      */
-    public static void run(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer)
+    public static void run(
+            Invocation invocation,
+            ConsumerGroupRequest request,
+            RecordWriter writer,
+            Function<String, Optional<String>> topicIds)
             throws IOException, InterruptedException {
         LibraryLogs.disable();
         RecordOutput.warnOfSocket(invocation, request);
 
-        try (var consumer =
-                new KafkaConsumer<>(configs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (var topics = new PinnedTopics(request, topicIds);
+                var consumer = new KafkaConsumer<>(
+                        KafkaClients.consumerConfigs(request),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
             var window = OutputPipe.of(invocation.console()).map(PipeWindow::new);
 
             try (var output = new RecordOutput(writer, invocation, window.orElse(null))) {
-                requireCluster(request);
-                var member = new ConsumerGroupConsumption(invocation, request, output);
-                member.consume(consumer);
-                if (member.count == 0 && member.commits.isEnded()) {
-                    invocation.warn("nothing was read, because --commit manual stops at the end of standard input");
+                KafkaClients.requireCluster(request);
+
+                var member = new ConsumerGroupConsumption(invocation, request, output, topics);
+                try {
+                    member.consume(consumer);
+                } catch (TimeoutException e) {
+                    topics.look();
+                    throw e;
                 }
+
             } finally {
                 Thread.interrupted(); // leaving the group needs the network
+                topics.hurry();
                 consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
             }
         } catch (InterruptException e) {
             var _ = Thread.interrupted();
             throw new InterruptedException();
         } catch (KafkaException e) {
-            throw translated(e, request);
+            throw KafkaClients.translated(e, request);
         }
-    }
-
-    static Admin admin(ConsumerGroupRequest request) {
-        var configs = new HashMap<>(request.security());
-        configs.put("bootstrap.servers", request.kafka());
-        configs.put("client.id", "takhin");
-        return Admin.create(configs);
-    }
-
-    /** Behind a mapped port, an advertised address may lead to another cluster, which must not get the commits. */
-    static void requireCluster(ConsumerGroupRequest request) throws InterruptedException {
-        var options = new DescribeClusterOptions().timeoutMs((int) CALL_TIMEOUT.toMillis());
-        try (var admin = admin(request)) {
-            if (!request.clusterId()
-                    .equals(admin.describeCluster(options).clusterId().get())) {
-                throw TakhinException.of(
-                                ErrorCode.CONFLICT,
-                                "another cluster answers at the advertised address "
-                                        + String.join(",", request.kafka()))
-                        .withHint(AdvertisedAddresses.HINT);
-            }
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e);
-        }
-    }
-
-    private static Map<String, Object> configs(ConsumerGroupRequest request) {
-        var configs = new HashMap<>(request.security());
-        configs.put("bootstrap.servers", request.kafka());
-        configs.put("group.id", request.group());
-        configs.put("client.id", "takhin");
-        configs.put("enable.auto.commit", false);
-        // Also with --from end, because this applies to a committed offset that retention has passed.
-        configs.put("auto.offset.reset", "earliest");
-        configs.put("isolation.level", request.readCommitted() ? "read_committed" : "read_uncommitted");
-        configs.put("allow.auto.create.topics", false);
-        // A member learns of added partitions only from its metadata.
-        configs.put("metadata.max.age.ms", 10_000);
-        configs.put("default.api.timeout.ms", (int) CALL_TIMEOUT.toMillis());
-        return configs;
     }
 
     private void consume(Consumer<byte[], byte[]> consumer) throws IOException, InterruptedException {
@@ -176,7 +151,7 @@ public final class ConsumerGroupConsumption {
             public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
                 joined = false;
                 cutOutput();
-                commits.commit(consumer);
+                commit(consumer);
                 commits.revoked(revoked);
             }
 
@@ -204,7 +179,8 @@ public final class ConsumerGroupConsumption {
         lastNs = startNs;
         while (true) {
             if (Thread.interrupted()) {
-                commits.commit(consumer);
+                topics.hurry();
+                commit(consumer);
                 throw new InterruptedException();
             }
             if (commits.isFull()) {
@@ -213,7 +189,11 @@ public final class ConsumerGroupConsumption {
                 consumer.resume(consumer.paused());
             }
             var records = consumer.poll(POLL);
+            if (!records.isEmpty()) {
+                topics.requireFetched();
+            }
             write(consumer, records, startNs);
+            topics.watch();
             if (!records.isEmpty()) {
                 lastNs = clock.getAsLong();
             }
@@ -222,9 +202,27 @@ public final class ConsumerGroupConsumption {
                     || isOver(consumer, partitions, startNs)) {
                 gaps.ended(consumer);
                 finish(consumer, startNs);
+                topics.look();
+                warnOfRest(consumer);
                 deleted.requireNoneMissed();
                 return;
             }
+        }
+    }
+
+    /** A run can end without an error although the group has not got as far as it was asked to. */
+    private void warnOfRest(Consumer<?, ?> consumer) {
+        if (count >= request.countMax().orElse(Long.MAX_VALUE) || (pipe != null && pipe.isClosed())) {
+            return;
+        }
+        if (commits.isEnded()
+                && (count == 0
+                        || request.countMax().isPresent()
+                        || (request.toEnd() && !atEnd(consumer, List.copyOf(ends.keySet()))))) {
+            invocation.warn("stopped after " + Text.count(count, "record")
+                    + ", because --commit manual has reached the end of standard input");
+        } else if (joined && !consumer.assignment().containsAll(ends.keySet())) {
+            invocation.warn("other members read some of the partitions; see: takhin group lag " + request.group());
         }
     }
 
@@ -277,16 +275,23 @@ public final class ConsumerGroupConsumption {
             complete = output.await(POLL);
             count(output.written());
             commits.flushed(unreadBytes());
-            commits.commit(consumer);
+            commit(consumer);
             if (!complete) {
                 stayMember(consumer, startNs);
             }
         }
     }
 
+    private void commit(Consumer<?, ?> consumer) {
+        if (commits.hasReady() && topics.exist()) {
+            commits.commit(consumer);
+        }
+    }
+
     /** One step of waiting for the reader. */
     private void stayMember(Consumer<?, ?> consumer, long startNs) {
         RecordOutput.requireTime(request, clock.getAsLong() - startNs);
+        topics.watch();
         if (count == 1) {
             output.explainFirstWait(clock.getAsLong() - lastNs);
         }
@@ -325,7 +330,7 @@ public final class ConsumerGroupConsumption {
         if (request.timeout().isPresent()
                 && nowNs - startNs > request.timeout().get().toNanos()) {
             if (request.toEnd() || request.countMax().isPresent()) {
-                commits.commit(consumer);
+                commit(consumer);
                 throw TakhinException.of(
                         ErrorCode.DEADLINE,
                         "timed out after " + Text.duration(request.timeout().get()) + " with "
@@ -372,40 +377,21 @@ public final class ConsumerGroupConsumption {
 
         while (pipe != null && !request.manual() && !pipe.awaitRead(POLL)) {
             commits.flushed(unreadBytes());
-            commits.commit(consumer);
+            commit(consumer);
             stayMember(consumer, startNs);
         }
         commits.flushed(0);
         output.end();
-        commits.commit(consumer);
+        commit(consumer);
         while (commits.isWaiting()) {
+            topics.watch();
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             RecordOutput.requireTime(request, clock.getAsLong() - startNs);
             consumer.pause(consumer.assignment());
             consumer.poll(POLL);
-            commits.commit(consumer);
+            commit(consumer);
         }
-    }
-
-    static TakhinException translated(KafkaException e, ConsumerGroupRequest request) {
-        var code = e instanceof AuthenticationException
-                ? ErrorCode.UNAUTHENTICATED
-                : e instanceof AuthorizationException
-                        ? ErrorCode.UNAUTHORIZED
-                        : e instanceof TimeoutException ? ErrorCode.DEADLINE : ErrorCode.UNREACHABLE;
-        return TakhinException.of(
-                        code,
-                        "consumer group " + request.group() + " at " + String.join(",", request.kafka()) + ": "
-                                + e.getMessage(),
-                        e)
-                .withHint(
-                        code == ErrorCode.UNAUTHENTICATED
-                                ? "log in again with: takhin login USER"
-                                : code == ErrorCode.DEADLINE
-                                        ? "check that the topics still exist and the advertised addresses lead to the"
-                                                + " nodes, and see: takhin health"
-                                        : "see: takhin group describe " + request.group());
     }
 }

@@ -171,7 +171,7 @@ public final class ShareGroupConsumption {
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer())) {
             try (var output = new RecordOutput(writer, invocation, null)) {
-                ConsumerGroupConsumption.requireCluster(request);
+                KafkaClients.requireCluster(request);
                 if (isNew && !request.fromEnd()) {
                     startLaterPartitionsAtFirst(invocation, request);
                 }
@@ -184,7 +184,7 @@ public final class ShareGroupConsumption {
             var _ = Thread.interrupted();
             throw new InterruptedException();
         } catch (KafkaException e) {
-            throw ConsumerGroupConsumption.translated(e, request);
+            throw KafkaClients.translated(e, request);
         }
     }
 
@@ -193,7 +193,7 @@ public final class ShareGroupConsumption {
             throws InterruptedException {
         var group = new ConfigResource(ConfigResource.Type.GROUP, request.group());
         var earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
-        try (var admin = ConsumerGroupConsumption.admin(request)) {
+        try (var admin = KafkaClients.admin(request)) {
             var present = admin.describeConfigs(List.of(group))
                     .all()
                     .get()

@@ -1,7 +1,11 @@
 package io.takhin.cli.record.consume;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
@@ -9,7 +13,10 @@ import io.takhin.cli.fake.Daemons;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.topic.TopicTrim;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,14 +25,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +124,80 @@ class OvertakenReadersIT {
         assertEquals(
                 List.of("offsets 2 to 6 of " + topic + "-1 were deleted"),
                 WARNING.matcher(reader.err()).results().map(MatchResult::group).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, --from=start, true", "b, --grep=x, true", "c, --group=c, true", "d, --group=d, false"})
+    void theDeletionOfItsTopicEndsAReader(String topic, String option, boolean createdAgain) {
+        // Given
+        fill(topic, RECORDS);
+        var out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                if (size() == 0 && length > 0) {
+                    delete(topic, createdAgain);
+                }
+                super.write(bytes, from, length);
+            }
+        };
+        var reader = DAEMONS.cli(1).withRealTimeouts().writingTo(out);
+
+        // When
+        var code = reader.run("consume", topic, option, "--to", "end");
+
+        // Then
+        assertEquals(ExitCode.NOT_FOUND, code, reader::err);
+        assertFalse(out.toString(StandardCharsets.UTF_8).contains("new"));
+    }
+
+    @Test
+    void aMemberSaysWhyItHasNotReachedTheEnd() {
+        // Given
+        fill("manual", RECORDS);
+        var waiting = DAEMONS.cli(1).withRealTimeouts();
+
+        // When
+        var manual = run("consume", "manual", "--group", "manual", "--commit", "manual", "--to", "end");
+        var code = waiting.run(
+                "consume", "missing", "--group", "waiting", "--wait-topic", "--to", "end", "--timeout", "5s");
+
+        // Then
+        assertTrue(manual.err().contains("has reached the end of standard input"), manual::err);
+        assertEquals(ExitCode.DEADLINE, code, waiting::err);
+    }
+
+    @Test
+    void aStreamIsNotContinuedInANewTopicOfItsName() {
+        // Given
+        fill("resumed", 10);
+        var request = new ConsumeRequest(List.of("resumed"), List.of(), OffsetSpec.END, null, true, false);
+        var timeout = Duration.ofMinutes(1);
+        try (var client = new HttpAdminClient(List.of(Endpoint.parse(DAEMONS.admin(1))));
+                var first = client.consume(request, timeout)) {
+            // When
+            delete("resumed", true);
+            var continued = request.at(first.opened().ranges());
+
+            // Then
+            var failure = assertThrows(TakhinException.class, () -> client.consume(continued, timeout));
+            assertEquals(ErrorCode.NOT_FOUND, failure.error().code());
+        }
+    }
+
+    private static void delete(String topic, boolean createdAgain) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", DAEMONS.kafka(1));
+        try (var admin = Admin.create(settings);
+                var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            assertDoesNotThrow(() -> admin.deleteTopics(List.of(topic)).all().get());
+            if (createdAgain) {
+                assertDoesNotThrow(() -> admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1)))
+                        .all()
+                        .get());
+                for (int i = 0; i < PARTITIONS * RECORDS; i++) {
+                    var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, "new x"));
+                }
+            }
+        }
     }
 
     private static Stream<String> offsets(int partition, int start, int end) {

@@ -82,10 +82,10 @@ class ResumableStreamTest {
             assertEquals(ErrorCode.DEADLINE, waited.error().code());
             assertEquals(Optional.empty(), end);
             assertEquals(
-                    List.of(new Range("t", 0, 5, null, 0), new Range("t", 1, 4, 9L, 0)),
+                    List.of(new Range("t", 0, 5, null, 0, null), new Range("t", 1, 4, 9L, 0, null)),
                     requests.get(1).ranges());
             assertEquals(
-                    List.of(new Range("t", 0, 8, null, 0), new Range("t", 1, 4, 9L, 0)),
+                    List.of(new Range("t", 0, 8, null, 0, null), new Range("t", 1, 4, 9L, 0, null)),
                     requests.get(2).ranges());
             assertEquals(2, notes.size());
         }
@@ -105,7 +105,7 @@ class ResumableStreamTest {
             // Then
             assertEquals(Optional.empty(), end);
             assertEquals(
-                    List.of(new Range("t", 0, 6, null, 0), new Range("t", 1, 0, 9L, 0)),
+                    List.of(new Range("t", 0, 6, null, 0, null), new Range("t", 1, 0, 9L, 0, null)),
                     requests.get(1).ranges());
         }
     }

@@ -77,11 +77,15 @@ public sealed interface ConsumeMessage {
             @Doc("The leader epoch of the partition's last recovery; absent if it had none. A stream that is continued"
                     + " with it, or with 0 for none, fails if there was another one.")
             @Nullable
-            Integer recoveryEpoch) {
+            Integer recoveryEpoch,
+
+            @Doc("The id of the topic. A stream that is continued with it fails if the topic was created again.")
+            @Nullable
+            String topicId) {
 
         /** Offsets of the partition as it is now. */
         public Range(String topic, int partition, long start, @Nullable Long end) {
-            this(topic, partition, start, end, null);
+            this(topic, partition, start, end, null, null);
         }
     }
 }

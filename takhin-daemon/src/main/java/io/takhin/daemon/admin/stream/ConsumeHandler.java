@@ -82,6 +82,10 @@ final class ConsumeHandler implements Streams.StreamHandler {
         try {
             if (!request.waitTopic()) {
                 ReadyCheck.require(ports.state());
+                if (request.ranges() == null && request.to() != null) {
+                    // A stream with an end never learns of the partitions that this node has not applied yet.
+                    call.read(ports.backend().get().refresh(call.left()));
+                }
             }
             // Before the response is started, a missing topic can still be reported with an HTTP status.
             var topics = request.waitTopic() ? Optional.<List<TopicState>>empty() : Optional.of(all(request));

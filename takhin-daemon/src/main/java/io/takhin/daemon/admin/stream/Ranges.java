@@ -61,7 +61,8 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
                     number,
                     start,
                     end,
-                    topic.generation(number).lastRecovery().orElse(null));
+                    topic.generation(number).lastRecovery().orElse(null),
+                    topic.id().toString());
             cursors.add(new Cursor(i, ids.get(i), range, topic));
             ranges.add(range);
         }
@@ -90,7 +91,8 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
                                 number,
                                 0,
                                 null,
-                                topic.generation(number).lastRecovery().orElse(null))));
+                                topic.generation(number).lastRecovery().orElse(null),
+                                topic.id().toString())));
     }
 
     /** For each topic, the number after the highest of its partitions. */
@@ -105,6 +107,11 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         var cursors = new ArrayList<Cursor>();
         for (var range : ranges) {
             var topic = byName.get(range.topic());
+            if (topic != null
+                    && range.topicId() != null
+                    && !range.topicId().equals(topic.id().toString())) {
+                throw TakhinException.of(ErrorCode.NOT_FOUND, "topic " + range.topic() + " was deleted");
+            }
             if (topic == null || range.partition() < 0 || range.partition() >= topic.partitionCount()) {
                 throw TakhinException.of(
                         ErrorCode.USAGE,

@@ -1,0 +1,84 @@
+package io.takhin.cli.record.group;
+
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** The settings and errors of the Kafka clients that a member of a group uses. */
+final class KafkaClients {
+
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+    private KafkaClients() {}
+
+    static Admin admin(ConsumerGroupRequest request) {
+        var configs = new HashMap<>(request.security());
+        configs.put("bootstrap.servers", request.kafka());
+        configs.put("client.id", "takhin");
+        // Leaves time to ask another node if one hangs.
+        configs.put("request.timeout.ms", 10_000);
+        return Admin.create(configs);
+    }
+
+    /** Behind a mapped port, an advertised address may lead to another cluster, which must not get the commits. */
+    static void requireCluster(ConsumerGroupRequest request) throws InterruptedException {
+        var options = new DescribeClusterOptions().timeoutMs((int) CALL_TIMEOUT.toMillis());
+        try (var admin = admin(request)) {
+            if (!request.clusterId()
+                    .equals(admin.describeCluster(options).clusterId().get())) {
+                throw TakhinException.of(
+                                ErrorCode.CONFLICT,
+                                "another cluster answers at the advertised address "
+                                        + String.join(",", request.kafka()))
+                        .withHint(AdvertisedAddresses.HINT);
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e);
+        }
+    }
+
+    static Map<String, Object> consumerConfigs(ConsumerGroupRequest request) {
+        var configs = new HashMap<>(request.security());
+        configs.put("bootstrap.servers", request.kafka());
+        configs.put("group.id", request.group());
+        configs.put("client.id", "takhin");
+        configs.put("enable.auto.commit", false);
+        // Also with --from end, because this applies to a committed offset that retention has passed.
+        configs.put("auto.offset.reset", "earliest");
+        configs.put("isolation.level", request.readCommitted() ? "read_committed" : "read_uncommitted");
+        configs.put("allow.auto.create.topics", false);
+        // A member learns of added partitions only from its metadata.
+        configs.put("metadata.max.age.ms", 10_000);
+        configs.put("default.api.timeout.ms", (int) CALL_TIMEOUT.toMillis());
+        return configs;
+    }
+
+    static TakhinException translated(KafkaException e, ConsumerGroupRequest request) {
+        var code = e instanceof AuthenticationException
+                ? ErrorCode.UNAUTHENTICATED
+                : e instanceof AuthorizationException
+                        ? ErrorCode.UNAUTHORIZED
+                        : e instanceof TimeoutException ? ErrorCode.DEADLINE : ErrorCode.UNREACHABLE;
+        return TakhinException.of(
+                        code,
+                        "consumer group " + request.group() + " at " + String.join(",", request.kafka()) + ": "
+                                + e.getMessage(),
+                        e)
+                .withHint(
+                        code == ErrorCode.UNAUTHENTICATED
+                                ? "log in again with: takhin login USER"
+                                : code == ErrorCode.DEADLINE
+                                        ? "check that the advertised addresses lead to the nodes, and see: takhin"
+                                                + " health"
+                                        : "see: takhin group describe " + request.group());
+    }
+}

@@ -1,0 +1,132 @@
+package io.takhin.cli.record.group;
+
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Notices that a topic was deleted. Kafka's consumer keeps its positions by name, so it would continue and commit them
+ * in a new topic of that name. Used by one thread.
+ */
+final class PinnedTopics implements AutoCloseable {
+
+    /** Spares a fast reader a second check for each poll. A deletion within it is still reported, by the next check. */
+    private static final long INTERVAL_NS = Duration.ofMillis(100).toNanos();
+
+    private static final long IDLE_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration ENDING_TIMEOUT = Duration.ofSeconds(4);
+
+    private final Admin admin;
+    private final Function<String, Optional<String>> currentIds;
+    private final Map<String, Optional<String>> ids = new HashMap<>();
+    private Optional<String> deleted = Optional.empty();
+    private long checkedNs = System.nanoTime();
+    private long triedNs = checkedNs;
+    private Duration commitTimeout = KafkaClients.CALL_TIMEOUT;
+
+    /**
+     * Pins each topic now, or once it exists.
+     *
+     * @param currentIds returns the id of a topic by a linearizable read, which decides if a node reports another one,
+     *     because its metadata may lag
+     */
+    PinnedTopics(ConsumerGroupRequest request, Function<String, Optional<String>> currentIds) {
+        this.currentIds = currentIds;
+        request.topics().forEach(topic -> ids.put(topic, currentIds.apply(topic)));
+        this.admin = KafkaClients.admin(request);
+    }
+
+    /** Shortens the waits from now on, because the command is ending. */
+    void hurry() {
+        commitTimeout = ENDING_TIMEOUT;
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+
+    /** Throws NOT_FOUND unless records that were just fetched are of the pinned topics. */
+    void requireFetched() {
+        check(KafkaClients.CALL_TIMEOUT);
+        requireNotDeleted();
+    }
+
+    /** Whether offsets may be committed. Throws Kafka's exception if no node answers. */
+    boolean exist() {
+        if (deleted.isEmpty() && System.nanoTime() - checkedNs > INTERVAL_NS) {
+            check(commitTimeout);
+        }
+        return deleted.isEmpty();
+    }
+
+    /** Throws NOT_FOUND within seconds of a deletion. Cheap enough for each step of a wait. */
+    void watch() {
+        if (System.nanoTime() - triedNs > IDLE_INTERVAL_NS) {
+            look();
+        }
+        requireNotDeleted();
+    }
+
+    /** Throws NOT_FOUND after a deletion, if a node answers. */
+    void look() {
+        try {
+            check(IDLE_TIMEOUT);
+        } catch (RetriableException e) {
+            // A member without records outlasts an outage.
+        }
+        requireNotDeleted();
+    }
+
+    private void requireNotDeleted() {
+        if (deleted.isPresent()) {
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "topic " + deleted.get() + " was deleted")
+                    .withHint("if it was created again, check the group's offsets with: takhin group lag");
+        }
+    }
+
+    private void check(Duration timeout) {
+        triedNs = System.nanoTime();
+        var options = new DescribeTopicsOptions().timeoutMs((int) timeout.toMillis());
+        admin.describeTopics(List.copyOf(ids.keySet()), options)
+                .topicNameValues()
+                .forEach((topic, answer) -> {
+                    var pinned = ids.getOrDefault(topic, Optional.empty());
+                    var id = idIn(answer);
+                    if (pinned.isEmpty()) {
+                        ids.put(topic, id);
+                    } else if (!id.equals(pinned) && !currentIds.apply(topic).equals(pinned)) {
+                        deleted = Optional.of(topic);
+                    }
+                });
+        checkedNs = System.nanoTime();
+    }
+
+    private static Optional<String> idIn(Future<TopicDescription> answer) {
+        try {
+            return Optional.of(answer.get().topicId().toString());
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return Optional.empty();
+            }
+            throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e);
+        }
+    }
+}
