@@ -8,6 +8,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -35,6 +37,10 @@ final class Commits {
     private final Deque<Position> pending = new ArrayDeque<>();
     private final Map<TopicPartition, OffsetAndMetadata> ready = new HashMap<>();
     private final Map<TopicPartition, Integer> revocations = new HashMap<>();
+
+    /** The last commit of each partition, whatever its outcome. Used only by the thread that commits. */
+    private final Map<TopicPartition, OffsetAndMetadata> sent = new HashMap<>();
+
     private long acknowledged;
     private boolean ended;
 
@@ -121,12 +127,42 @@ final class Commits {
         if (offsets.isEmpty()) {
             return;
         }
+        sent.putAll(offsets);
         try {
             consumer.commitSync(offsets);
         } catch (RebalanceInProgressException | CommitFailedException e) {
             // The next poll completes the rebalance, or joins the group again and reports the partitions as lost.
             keep(offsets);
         }
+    }
+
+    /**
+     * Forgets the offsets of deleted topics. If the group has one of them in a new topic of the same name, it is reset
+     * to the start.
+     */
+    void withdraw(Consumer<?, ?> consumer, Set<String> topics) {
+        if (topics.isEmpty()) {
+            return;
+        }
+        revoked(in(topics, consumer.assignment()));
+        var doubtful = in(topics, sent.keySet());
+        var resets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        consumer.committed(doubtful).forEach((partition, offset) -> {
+            var own = sent.get(partition);
+            if (offset != null && own != null && offset.offset() == own.offset()) {
+                resets.put(partition, new OffsetAndMetadata(0));
+            }
+        });
+        if (!resets.isEmpty()) {
+            consumer.commitSync(resets);
+        }
+        sent.keySet().removeAll(doubtful);
+    }
+
+    private static Set<TopicPartition> in(Set<String> topics, Set<TopicPartition> partitions) {
+        return partitions.stream()
+                .filter(partition -> topics.contains(partition.topic()))
+                .collect(Collectors.toSet());
     }
 
     private synchronized Map<TopicPartition, OffsetAndMetadata> take() {

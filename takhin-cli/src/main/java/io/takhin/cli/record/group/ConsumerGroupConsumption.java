@@ -8,6 +8,7 @@ import io.takhin.cli.record.data.DeletedOffsets;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -110,7 +111,8 @@ public final class ConsumerGroupConsumption {
                         new ByteArrayDeserializer())) {
             var window = OutputPipe.of(invocation.console()).map(PipeWindow::new);
 
-            try (var output = new RecordOutput(writer, invocation, window.orElse(null))) {
+            try (Closeable _ = () -> leave(consumer, topics);
+                    var output = new RecordOutput(writer, invocation, window.orElse(null))) {
                 KafkaClients.requireCluster(request);
 
                 var member = new ConsumerGroupConsumption(invocation, request, output, topics);
@@ -120,11 +122,6 @@ public final class ConsumerGroupConsumption {
                     topics.look();
                     throw e;
                 }
-
-            } finally {
-                Thread.interrupted(); // leaving the group needs the network
-                topics.hurry();
-                consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
             }
         } catch (InterruptException e) {
             var _ = Thread.interrupted();
@@ -132,6 +129,12 @@ public final class ConsumerGroupConsumption {
         } catch (KafkaException e) {
             throw KafkaClients.translated(e, request);
         }
+    }
+
+    private static void leave(Consumer<?, ?> consumer, PinnedTopics topics) {
+        Thread.interrupted(); // leaving the group needs the network
+        topics.hurry();
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
     }
 
     private void consume(Consumer<byte[], byte[]> consumer) throws IOException, InterruptedException {
@@ -282,10 +285,15 @@ public final class ConsumerGroupConsumption {
         }
     }
 
+    /** Commits name topics by name, so one that overlaps a deletion can reach a new topic, and is then withdrawn. */
     private void commit(Consumer<?, ?> consumer) {
-        if (commits.hasReady() && topics.exist()) {
+        if (commits.hasReady()) {
+            topics.refresh();
+            commits.withdraw(consumer, topics.deleted());
             commits.commit(consumer);
+            topics.refresh();
         }
+        commits.withdraw(consumer, topics.deleted());
     }
 
     /** One step of waiting for the reader. */

@@ -7,6 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -34,7 +37,7 @@ final class PinnedTopics implements AutoCloseable {
     private final Admin admin;
     private final Function<String, Optional<String>> currentIds;
     private final Map<String, Optional<String>> ids = new HashMap<>();
-    private Optional<String> deleted = Optional.empty();
+    private final SortedSet<String> deleted = new TreeSet<>();
     private long checkedNs = System.nanoTime();
     private long triedNs = checkedNs;
     private Duration commitTimeout = KafkaClients.CALL_TIMEOUT;
@@ -67,12 +70,15 @@ final class PinnedTopics implements AutoCloseable {
         requireNotDeleted();
     }
 
-    /** Whether offsets may be committed. Throws Kafka's exception if no node answers. */
-    boolean exist() {
-        if (deleted.isEmpty() && System.nanoTime() - checkedNs > INTERVAL_NS) {
+    /** Updates {@link #deleted}, unless that has just happened. Throws Kafka's exception if no node answers. */
+    void refresh() {
+        if (System.nanoTime() - checkedNs > INTERVAL_NS) {
             check(commitTimeout);
         }
-        return deleted.isEmpty();
+    }
+
+    Set<String> deleted() {
+        return Set.copyOf(deleted);
     }
 
     /** Throws NOT_FOUND within seconds of a deletion. Cheap enough for each step of a wait. */
@@ -94,8 +100,8 @@ final class PinnedTopics implements AutoCloseable {
     }
 
     private void requireNotDeleted() {
-        if (deleted.isPresent()) {
-            throw TakhinException.of(ErrorCode.NOT_FOUND, "topic " + deleted.get() + " was deleted")
+        if (!deleted.isEmpty()) {
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "topic " + deleted.first() + " was deleted")
                     .withHint("if it was created again, check the group's offsets with: takhin group lag");
         }
     }
@@ -111,10 +117,10 @@ final class PinnedTopics implements AutoCloseable {
                     if (pinned.isEmpty()) {
                         ids.put(topic, id);
                     } else if (!id.equals(pinned) && !currentIds.apply(topic).equals(pinned)) {
-                        deleted = Optional.of(topic);
+                        deleted.add(topic);
                     }
                 });
-        checkedNs = System.nanoTime();
+        checkedNs = triedNs;
     }
 
     private static Optional<String> idIn(Future<TopicDescription> answer) {

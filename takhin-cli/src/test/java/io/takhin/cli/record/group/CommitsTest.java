@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -39,6 +41,13 @@ class CommitsTest {
 
         private Group() {
             super("earliest");
+        }
+
+        @Override
+        public synchronized Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
+            return offsets.entrySet().stream()
+                    .filter(at -> partitions.contains(at.getKey()))
+                    .collect(Collectors.toMap(Map.Entry::getKey, at -> new OffsetAndMetadata(at.getValue())));
         }
 
         @Override
@@ -71,6 +80,28 @@ class CommitsTest {
 
         // Then
         assertEquals(Map.of(KEPT, 4L), group.offsets);
+    }
+
+    @Test
+    void withdrawsOnlyItsOwnOffsetsFromATopicThatWasCreatedAgain() {
+        // Given commits that have reached the new topic, one of which another member has replaced
+        var other = new TopicPartition("other", 0);
+        var all = List.of(KEPT, REVOKED, other);
+        group.assign(all);
+        var commits = Commits.automatic();
+        all.forEach(partition -> commits.written(partition, 4, Optional.empty(), 10));
+        commits.flushed(0);
+        commits.commit(group);
+        group.offsets.put(REVOKED, 2L);
+        all.forEach(partition -> commits.written(partition, 5, Optional.empty(), 10));
+        commits.flushed(0);
+
+        // When
+        commits.withdraw(group, Set.of("orders"));
+        commits.commit(group);
+
+        // Then
+        assertEquals(Map.of(KEPT, 0L, REVOKED, 2L, other, 6L), group.offsets);
     }
 
     @Test
