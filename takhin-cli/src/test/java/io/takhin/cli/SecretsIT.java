@@ -41,6 +41,9 @@ class SecretsIT {
         kafka=$(sed 's/.*"kafka":"\\([^"]*\\)".*/\\1/' shown/ready)
         export TAKHIN_BOOTSTRAP=$(sed 's/.*"admin":"\\([^"]*\\)".*/\\1/' shown/ready)
 
+        echo 'kafka: {protocol: sasl-plaintext}' >sasl.yaml
+        ./takhin config validate sasl.yaml | sed '/^valid: /d' # no library logs its login
+
         cat >access.yaml <<END
         users: [{name: alice, superuser: true, passwordFile: mine/alice}, {name: bob, passwordVariable: BOB}]
         END

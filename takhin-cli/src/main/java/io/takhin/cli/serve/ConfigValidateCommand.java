@@ -5,6 +5,7 @@ import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.Invocation;
+import io.takhin.cli.console.LibraryLogs;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.config.ConfigLoader;
@@ -47,6 +48,7 @@ public final class ConfigValidateCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
+        LibraryLogs.disable();
         var file = invocation.get(FILE);
         var loaded = ConfigLoader.load(new ConfigSources(file, false, Map.of(), Map.of()));
         ConfigCheck.check(loaded.configuration());

@@ -179,8 +179,8 @@ public record JoinClient(
                                     "the TLS handshake with node " + node.id() + " at " + node.raft() + " failed"
                                             + reason)
                             .withHint("that must be its Raft port;"
-                                    + " if it has no certificate of this cluster, start it with --join-file FILE, see:"
-                                    + " takhin security join-token "
+                                    + " if it has no certificate of this cluster, start it with an empty data"
+                                    + " directory and --join-file FILE, see: takhin security join-token "
                                     + node.id()),
                     e);
         }
