@@ -213,7 +213,7 @@ public final class ConsumerGroupConsumption {
         }
     }
 
-    /** A run can end without an error although the group has not got as far as it was asked to. */
+    /** Warns if the run ends before the requested count or end offsets are reached. */
     private void warnOfRest(Consumer<?, ?> consumer) {
         if (count >= request.countMax().orElse(Long.MAX_VALUE) || (pipe != null && pipe.isClosed())) {
             return;
