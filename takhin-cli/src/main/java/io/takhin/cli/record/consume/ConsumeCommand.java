@@ -1,7 +1,5 @@
 package io.takhin.cli.record.consume;
 
-import io.takhin.cli.client.Logins;
-import io.takhin.cli.client.ProtectedClient;
 import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
@@ -13,18 +11,8 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.format.Format;
-import io.takhin.cli.record.group.AdvertisedAddresses;
-import io.takhin.cli.record.group.ConsumerGroupConsumption;
-import io.takhin.cli.record.group.ConsumerGroupRequest;
-import io.takhin.cli.record.group.KafkaLogin;
-import io.takhin.cli.record.group.ShareGroupConsumption;
-import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.cluster.ClusterInfo;
-import io.takhin.common.admin.cluster.NodeInfo;
-import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.record.RecordFilter;
 import io.takhin.common.admin.stream.ConsumeRequest;
-import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
@@ -49,11 +37,6 @@ public record ConsumeCommand(Clients clients) implements Command {
         KEY,
         VALUE,
         HEADERS
-    }
-
-    private enum Commit {
-        AUTO,
-        MANUAL
     }
 
     private static final Argument<List<String>> TOPICS =
@@ -106,34 +89,6 @@ public record ConsumeCommand(Clients clients) implements Command {
                             + " with --share the group's share.isolation.level)",
                     Values.oneOf(Isolation.class))
             .completing(new Completes.Words(Values.names(Isolation.class)));
-    private static final Option<Optional<String>> GROUP = Option.value(
-                    "-g, --group",
-                    "GROUP",
-                    "read as a member of this consumer group: continue at its committed offsets",
-                    Values::text)
-            .completing(Completes.GROUP);
-    private static final Option<Optional<String>> SHARE = Option.value(
-                    "--share",
-                    "GROUP",
-                    "read as a member of this share group: each record goes to one member",
-                    Values::text)
-            .completing(Completes.GROUP);
-    private static final Option<Optional<Duration>> IDLE = Option.value(
-            "--idle",
-            "TIME",
-            "with --group or --share: stop when no record has arrived for this time",
-            Values::positiveDuration);
-    private static final Option<Commit> COMMIT = Option.choice(
-            "--commit",
-            "WHEN",
-            "with --group or --share: auto, after records are written; or manual, one for each line on standard input"
-                    + " (default: auto)",
-            Commit.AUTO);
-    private static final Option<Optional<Integer>> PREFETCH = Option.value(
-            "--prefetch",
-            "N",
-            "with --share: how many records to take at a time (default: 1, or 500 for a file or terminal)",
-            Values::positive);
     private static final Option<Boolean> DECODE =
             Option.flag("--decode", "decode Avro, Protobuf and JSON with the schemas of --schema-registry");
     private static final Option<Optional<URI>> SCHEMA_REGISTRY = Option.value(
@@ -202,11 +157,11 @@ public record ConsumeCommand(Clients clients) implements Command {
                         FORMAT,
                         ISOLATION,
                         WAIT_TOPIC,
-                        GROUP,
-                        SHARE,
-                        IDLE,
-                        COMMIT,
-                        PREFETCH,
+                        MemberSetup.GROUP,
+                        MemberSetup.SHARE,
+                        MemberSetup.IDLE,
+                        MemberSetup.COMMIT,
+                        MemberSetup.PREFETCH,
                         DECODE,
                         SCHEMA_REGISTRY)
                 .exits(
@@ -263,19 +218,18 @@ public record ConsumeCommand(Clients clients) implements Command {
         if (countMax.isPresent() && countMax.get() == 0) {
             return;
         }
-        if (invocation.get(PREFETCH).isPresent() && invocation.get(SHARE).isEmpty()) {
-            throw TakhinException.of(ErrorCode.USAGE, "--prefetch needs --share");
+        var timeout = invocation.globals().timeout();
+        var openTimeout = timeout.orElse(request.waitTopic() ? FOR_EVER : OPEN_TIMEOUT);
+        if (invocation.get(MemberSetup.SHARE).isPresent()
+                && invocation.get(ISOLATION).isPresent()) {
+            throw TakhinException.of(ErrorCode.USAGE, "--share can't be combined with --isolation")
+                    .withHint("the group's config share.isolation.level decides, and its default is read_uncommitted");
         }
-        if (invocation.get(GROUP).isPresent() || invocation.get(SHARE).isPresent()) {
-            consumeAsGroup(invocation, request, writer);
+        if (MemberSetup.isRequested(invocation)) {
+            new MemberSetup(clients, invocation, request).run(writer, countMax, openTimeout);
             return;
         }
-        if (invocation.get(IDLE).isPresent() || invocation.get(COMMIT) == Commit.MANUAL) {
-            throw TakhinException.of(ErrorCode.USAGE, "--idle and --commit need --group or --share");
-        }
         try (var client = clients.open(invocation.globals())) {
-            var timeout = invocation.globals().timeout();
-            var openTimeout = timeout.orElse(request.waitTopic() ? FOR_EVER : OPEN_TIMEOUT);
             new Consumption(invocation, writer, countMax, timeout).run(client, request, openTimeout);
         }
     }
@@ -312,99 +266,6 @@ public record ConsumeCommand(Clients clients) implements Command {
                 .orElseThrow(() -> TakhinException.of(
                         ErrorCode.USAGE, "--decode needs --schema-registry URL or TAKHIN_SCHEMA_REGISTRY"));
         return DecodingWriter.of(writer, registry, env);
-    }
-
-    private void consumeAsGroup(Invocation invocation, ConsumeRequest request, RecordWriter writer)
-            throws IOException, InterruptedException {
-        boolean ends = request.from().equals(OffsetSpec.START) || request.from().equals(OffsetSpec.END);
-        boolean toEnd = request.to() != null;
-        var share = invocation.get(SHARE);
-        if (share.isPresent()
-                && (!ends
-                        || toEnd
-                        || request.waitTopic()
-                        || !request.partitions().isEmpty()
-                        || request.search() != null
-                        || invocation.get(GROUP).isPresent())) {
-            throw TakhinException.of(
-                    ErrorCode.USAGE,
-                    "--share can be combined with --from start|end, not with --group, --to, --partition, --tail,"
-                            + " --wait-topic or a search");
-        }
-        if (share.isPresent() && invocation.get(ISOLATION).isPresent()) {
-            throw TakhinException.of(ErrorCode.USAGE, "--share can't be combined with --isolation")
-                    .withHint("the group's config share.isolation.level decides, and its default is read_uncommitted");
-        }
-        if (!ends
-                || (toEnd && !OffsetSpec.END.equals(request.to()))
-                || !request.partitions().isEmpty()
-                || request.search() != null) {
-            throw TakhinException.of(
-                    ErrorCode.USAGE,
-                    "--group can be combined with --from start|end and --to end, not with --partition, --tail or a"
-                            + " search");
-        }
-        // A member commits offsets, and takes partitions away from the other members.
-        ProtectedClient.requireConfirmation(invocation.globals());
-        ClusterInfo cluster;
-        boolean isNew;
-        try (var client = clients.open(invocation.globals())) {
-            var timeout = invocation.globals().timeoutOrDefault();
-            cluster = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), timeout);
-            if (!request.waitTopic()) {
-                for (var topic : request.topics()) {
-                    client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), timeout);
-                }
-            } else if (toEnd) {
-                // The ends can be pinned only once the topics exist, for which an empty stream waits.
-                var empty = new ConsumeRequest(request.topics(), List.of(), OffsetSpec.END, OffsetSpec.END, true, true);
-                client.consume(empty, invocation.globals().timeout().orElse(FOR_EVER))
-                        .close();
-            }
-            isNew = share.isPresent()
-                    && ShareGroupConsumption.createIfMissing(invocation, client, share.get(), request, timeout);
-        }
-        var protocol = cluster.kafkaProtocol();
-        var advertised = cluster.nodes().stream()
-                .map(NodeInfo::kafka)
-                .filter(address -> !address.isEmpty())
-                .toList();
-        var security = KafkaLogin.configs(protocol, advertised, Logins.of(invocation.globals()));
-        var membership = new ConsumerGroupRequest(
-                share.or(() -> invocation.get(GROUP)).orElseThrow(),
-                request.topics(),
-                cluster.clusterId(),
-                AdvertisedAddresses.reachable(invocation, cluster),
-                security,
-                request.from().equals(OffsetSpec.END),
-                request.readCommitted(),
-                toEnd,
-                invocation.get(IDLE),
-                invocation.get(COUNT),
-                invocation.globals().timeout(),
-                invocation.get(COMMIT) == Commit.MANUAL,
-                invocation.get(PREFETCH));
-        if (share.isPresent()) {
-            ShareGroupConsumption.run(invocation, membership, writer, isNew);
-            if (membership.idle().isPresent() && membership.countMax().isEmpty()) {
-                var lag = new ConsumerGroupLag.Request(share.get(), request.topics());
-                ShareGroupConsumption.warnOfRest(invocation, clients.call(invocation, AdminMethods.GROUP_LAG, lag));
-            }
-        } else {
-            ConsumerGroupConsumption.run(invocation, membership, writer, topic -> topicId(invocation, topic));
-        }
-    }
-
-    private Optional<String> topicId(Invocation invocation, String topic) {
-        try {
-            return Optional.of(clients.call(invocation, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic))
-                    .id());
-        } catch (TakhinException e) {
-            if (e.error().code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 
     private static String format(String text) {

@@ -1,5 +1,7 @@
 package io.takhin.cli.record.group;
 
+import io.takhin.common.model.CommitCondition;
+import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -9,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -37,9 +39,6 @@ final class Commits {
     private final Deque<Position> pending = new ArrayDeque<>();
     private final Map<TopicPartition, OffsetAndMetadata> ready = new HashMap<>();
     private final Map<TopicPartition, Integer> revocations = new HashMap<>();
-
-    /** The last commit of each partition, whatever its outcome. Used only by the thread that commits. */
-    private final Map<TopicPartition, OffsetAndMetadata> sent = new HashMap<>();
 
     private long acknowledged;
     private boolean ended;
@@ -121,48 +120,28 @@ final class Commits {
     /**
      * Commits the offsets of the records acknowledged so far. If a rebalance prevents it, the offsets are kept for the
      * next call, which must follow a poll.
+     *
+     * @param topicIds returns the id of the topic that the records were read from; no other topic gets their offsets
      */
-    void commit(Consumer<?, ?> consumer) {
+    void commit(Consumer<?, ?> consumer, Function<String, TopicId> topicIds) {
         var offsets = take();
         if (offsets.isEmpty()) {
             return;
         }
-        sent.putAll(offsets);
+        var conditional = new HashMap<>(offsets);
+        conditional.replaceAll((partition, next) -> new OffsetAndMetadata(
+                next.offset(), next.leaderEpoch(), CommitCondition.of(topicIds.apply(partition.topic()))));
         try {
-            consumer.commitSync(offsets);
+            consumer.commitSync(conditional);
         } catch (RebalanceInProgressException | CommitFailedException e) {
             // The next poll completes the rebalance, or joins the group again and reports the partitions as lost.
             keep(offsets);
         }
     }
 
-    /**
-     * Forgets the offsets of deleted topics. If the group has one of them in a new topic of the same name, it is reset
-     * to the start.
-     */
-    void withdraw(Consumer<?, ?> consumer, Set<String> topics) {
-        if (topics.isEmpty()) {
-            return;
-        }
-        revoked(in(topics, consumer.assignment()));
-        var doubtful = in(topics, sent.keySet());
-        var resets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        consumer.committed(doubtful).forEach((partition, offset) -> {
-            var own = sent.get(partition);
-            if (offset != null && own != null && offset.offset() == own.offset()) {
-                resets.put(partition, new OffsetAndMetadata(0));
-            }
-        });
-        if (!resets.isEmpty()) {
-            consumer.commitSync(resets);
-        }
-        sent.keySet().removeAll(doubtful);
-    }
-
-    private static Set<TopicPartition> in(Set<String> topics, Set<TopicPartition> partitions) {
-        return partitions.stream()
-                .filter(partition -> topics.contains(partition.topic()))
-                .collect(Collectors.toSet());
+    /** Forgets the offsets of deleted topics, which the consumer would retry until its timeout. */
+    synchronized void forget(Set<String> topics) {
+        ready.keySet().removeIf(partition -> topics.contains(partition.topic()));
     }
 
     private synchronized Map<TopicPartition, OffsetAndMetadata> take() {

@@ -8,6 +8,7 @@ import io.takhin.cli.record.data.DeletedOffsets;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.TopicId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -99,7 +100,7 @@ public final class ConsumerGroupConsumption {
             Invocation invocation,
             ConsumerGroupRequest request,
             RecordWriter writer,
-            Function<String, Optional<String>> topicIds)
+            Function<String, Optional<TopicId>> topicIds)
             throws IOException, InterruptedException {
         LibraryLogs.disable();
         RecordOutput.warnOfSocket(invocation, request);
@@ -168,6 +169,7 @@ public final class ConsumerGroupConsumption {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
                 joined = true;
+                topics.assigned(assigned);
                 positions.assigned(assigned);
                 consumer.pause(assigned);
                 if (request.fromEnd()) {
@@ -285,15 +287,12 @@ public final class ConsumerGroupConsumption {
         }
     }
 
-    /** Commits name topics by name, so one that overlaps a deletion can reach a new topic, and is then withdrawn. */
     private void commit(Consumer<?, ?> consumer) {
         if (commits.hasReady()) {
             topics.refresh();
-            commits.withdraw(consumer, topics.deleted());
-            commits.commit(consumer);
-            topics.refresh();
+            commits.forget(topics.deleted());
+            commits.commit(consumer, topics::idOf);
         }
-        commits.withdraw(consumer, topics.deleted());
     }
 
     /** One step of waiting for the reader. */

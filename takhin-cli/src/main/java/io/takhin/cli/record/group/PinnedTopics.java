@@ -2,10 +2,13 @@ package io.takhin.cli.record.group;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.TopicId;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -17,6 +20,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -35,23 +39,38 @@ final class PinnedTopics implements AutoCloseable {
     private static final Duration ENDING_TIMEOUT = Duration.ofSeconds(4);
 
     private final Admin admin;
-    private final Function<String, Optional<String>> currentIds;
-    private final Map<String, Optional<String>> ids = new HashMap<>();
+    private final Function<String, Optional<TopicId>> currentIds;
+    private final Map<String, TopicId> ids = new HashMap<>();
     private final SortedSet<String> deleted = new TreeSet<>();
     private long checkedNs = System.nanoTime();
     private long triedNs = checkedNs;
     private Duration commitTimeout = KafkaClients.CALL_TIMEOUT;
 
     /**
-     * Pins each topic now, or once it exists.
+     * Pins each topic that exists.
      *
      * @param currentIds returns the id of a topic by a linearizable read, which decides if a node reports another one,
      *     because its metadata may lag
      */
-    PinnedTopics(ConsumerGroupRequest request, Function<String, Optional<String>> currentIds) {
+    PinnedTopics(ConsumerGroupRequest request, Function<String, Optional<TopicId>> currentIds) {
         this.currentIds = currentIds;
-        request.topics().forEach(topic -> ids.put(topic, currentIds.apply(topic)));
+        request.topics().forEach(topic -> currentIds.apply(topic).ifPresent(id -> ids.put(topic, id)));
         this.admin = KafkaClients.admin(request);
+    }
+
+    /** Pins the topics that were created after the start. Must be called before their partitions are fetched. */
+    void assigned(Collection<TopicPartition> partitions) {
+        partitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .filter(topic -> !ids.containsKey(topic))
+                .forEach(topic ->
+                        currentIds.apply(topic).ifPresentOrElse(id -> ids.put(topic, id), () -> deleted.add(topic)));
+    }
+
+    /** The id of a topic that was assigned and is not among {@link #deleted}. */
+    TopicId idOf(String topic) {
+        return Objects.requireNonNull(ids.get(topic), topic);
     }
 
     /** Shortens the waits from now on, because the command is ending. */
@@ -102,7 +121,7 @@ final class PinnedTopics implements AutoCloseable {
     private void requireNotDeleted() {
         if (!deleted.isEmpty()) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, "topic " + deleted.first() + " was deleted")
-                    .withHint("if it was created again, check the group's offsets with: takhin group lag");
+                    .withHint("if it was created again, repeat the command to read the new topic");
         }
     }
 
@@ -112,20 +131,17 @@ final class PinnedTopics implements AutoCloseable {
         admin.describeTopics(List.copyOf(ids.keySet()), options)
                 .topicNameValues()
                 .forEach((topic, answer) -> {
-                    var pinned = ids.getOrDefault(topic, Optional.empty());
-                    var id = idIn(answer);
-                    if (pinned.isEmpty()) {
-                        ids.put(topic, id);
-                    } else if (!id.equals(pinned) && !currentIds.apply(topic).equals(pinned)) {
+                    var pinned = Optional.of(idOf(topic));
+                    if (!idIn(answer).equals(pinned) && !currentIds.apply(topic).equals(pinned)) {
                         deleted.add(topic);
                     }
                 });
         checkedNs = triedNs;
     }
 
-    private static Optional<String> idIn(Future<TopicDescription> answer) {
+    private static Optional<TopicId> idIn(Future<TopicDescription> answer) {
         try {
-            return Optional.of(answer.get().topicId().toString());
+            return Optional.of(TopicId.parse(answer.get().topicId().toString()));
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         } catch (ExecutionException e) {

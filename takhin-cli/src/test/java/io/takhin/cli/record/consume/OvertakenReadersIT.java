@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.Daemons;
+import io.takhin.common.Pause;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
@@ -17,7 +18,9 @@ import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.CommitCondition;
 import io.takhin.common.model.OffsetSpec;
+import io.takhin.common.model.TopicId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,19 +30,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -184,18 +194,112 @@ class OvertakenReadersIT {
         }
     }
 
+    @Test
+    void aLateCommitDoesNotReachANewTopicOfItsName() throws Exception {
+        // Given a commit that was accepted, and whose condition was not stored
+        fill("late", 10);
+        var partition = new TopicPartition("late", 0);
+        Map<String, Object> settings = Map.of("bootstrap.servers", DAEMONS.kafka(1), "group.id", "late");
+        try (var admin = Admin.create(settings);
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            var id = admin.describeTopics(List.of("late"))
+                    .allTopicNames()
+                    .get()
+                    .get("late")
+                    .topicId();
+            var offsets = Map.of(partition, new OffsetAndMetadata(7, CommitCondition.of(TopicId.parse(id.toString()))));
+            consumer.commitSync(offsets);
+            var stored = consumer.committed(offsets.keySet()).get(partition);
+            assertEquals(7, stored.offset());
+            assertEquals("", stored.metadata());
+
+            // When
+            delete("late", true);
+            assertThrows(TimeoutException.class, () -> consumer.commitSync(offsets, Duration.ofSeconds(3)));
+        }
+
+        // Then
+        assertEquals(
+                PARTITIONS * RECORDS,
+                run("consume", "late", "--group", "late", "--to", "end")
+                        .out()
+                        .lines()
+                        .count());
+    }
+
+    @Test
+    @Timeout(120)
+    void aMemberCommitsInATopicThatItHasWaitedFor() throws Exception {
+        // Given
+        var reader = DAEMONS.cli(1).withRealTimeouts();
+        var code = CompletableFuture.supplyAsync(() ->
+                reader.run("consume", "awaited", "--group", "awaited", "--wait-topic", "-n", "5", "--timeout", "100s"));
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
+            while (!code.isDone()
+                    && admin.listGroups().valid().get().stream()
+                            .noneMatch(group -> group.groupId().equals("awaited"))) {
+                Pause.of(Duration.ofMillis(100));
+            }
+
+            // When
+            create("awaited");
+
+            // Then
+            assertEquals(ExitCode.OK, code.get(), reader::err);
+            var offsets = admin.listConsumerGroupOffsets("awaited")
+                    .partitionsToOffsetAndMetadata()
+                    .get();
+            assertEquals(
+                    5,
+                    offsets.values().stream()
+                            .mapToLong(OffsetAndMetadata::offset)
+                            .sum());
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void aMemberSaysThatOthersHaveSomeOfThePartitions() {
+        // Given a member that commits nothing
+        fill("divided", 10);
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", DAEMONS.kafka(1), "group.id", "divided", "enable.auto.commit", false);
+        try (var other = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            other.subscribe(List.of("divided"));
+            while (other.assignment().isEmpty()) {
+                other.poll(Duration.ofMillis(100));
+            }
+
+            // When
+            var reader =
+                    CompletableFuture.supplyAsync(() -> run("consume", "divided", "--group", "divided", "--to", "end"));
+            while (!reader.isDone()) {
+                other.poll(Duration.ofMillis(100));
+            }
+
+            // Then
+            assertTrue(reader.join().err().contains("other members read some of the partitions"), reader.join()::err);
+        }
+    }
+
     private static void delete(String topic, boolean createdAgain) {
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
+            assertDoesNotThrow(() -> admin.deleteTopics(List.of(topic)).all().get());
+        }
+        if (createdAgain) {
+            create(topic);
+        }
+    }
+
+    private static void create(String topic) {
         Map<String, Object> settings = Map.of("bootstrap.servers", DAEMONS.kafka(1));
         try (var admin = Admin.create(settings);
                 var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            assertDoesNotThrow(() -> admin.deleteTopics(List.of(topic)).all().get());
-            if (createdAgain) {
-                assertDoesNotThrow(() -> admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1)))
-                        .all()
-                        .get());
-                for (int i = 0; i < PARTITIONS * RECORDS; i++) {
-                    var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, "new x"));
-                }
+            assertDoesNotThrow(() -> admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1)))
+                    .all()
+                    .get());
+            for (int i = 0; i < PARTITIONS * RECORDS; i++) {
+                var _ = producer.send(new ProducerRecord<>(topic, i % PARTITIONS, null, "new x"));
             }
         }
     }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.model.CommitCondition;
+import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class CommitsTest {
 
+    private static final TopicId ID = new TopicId(1, 2);
     private static final TopicPartition KEPT = new TopicPartition("orders", 0);
     private static final TopicPartition REVOKED = new TopicPartition("orders", 1);
 
@@ -44,17 +46,11 @@ class CommitsTest {
         }
 
         @Override
-        public synchronized Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions) {
-            return offsets.entrySet().stream()
-                    .filter(at -> partitions.contains(at.getKey()))
-                    .collect(Collectors.toMap(Map.Entry::getKey, at -> new OffsetAndMetadata(at.getValue())));
-        }
-
-        @Override
         public synchronized void commitSync(Map<TopicPartition, OffsetAndMetadata> committed) {
             if (!failures.isEmpty()) {
                 throw failures.remove();
             }
+            committed.values().forEach(offset -> assertEquals(CommitCondition.of(ID), offset.metadata()));
             committed.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         }
     }
@@ -76,32 +72,26 @@ class CommitsTest {
         while (!commits.isEnded()) {
             Thread.onSpinWait();
         }
-        commits.commit(group);
+        commits.commit(group, _ -> ID);
 
         // Then
         assertEquals(Map.of(KEPT, 4L), group.offsets);
     }
 
     @Test
-    void withdrawsOnlyItsOwnOffsetsFromATopicThatWasCreatedAgain() {
-        // Given commits that have reached the new topic, one of which another member has replaced
+    void commitsNothingToDeletedTopics() {
+        // Given
         var other = new TopicPartition("other", 0);
-        var all = List.of(KEPT, REVOKED, other);
-        group.assign(all);
         var commits = Commits.automatic();
-        all.forEach(partition -> commits.written(partition, 4, Optional.empty(), 10));
-        commits.flushed(0);
-        commits.commit(group);
-        group.offsets.put(REVOKED, 2L);
-        all.forEach(partition -> commits.written(partition, 5, Optional.empty(), 10));
+        List.of(KEPT, other).forEach(partition -> commits.written(partition, 5, Optional.empty(), 10));
         commits.flushed(0);
 
         // When
-        commits.withdraw(group, Set.of("orders"));
-        commits.commit(group);
+        commits.forget(Set.of("orders"));
+        commits.commit(group, _ -> ID);
 
         // Then
-        assertEquals(Map.of(KEPT, 0L, REVOKED, 2L, other, 6L), group.offsets);
+        assertEquals(Map.of(other, 6L), group.offsets);
     }
 
     @Test
@@ -115,11 +105,11 @@ class CommitsTest {
         commits.flushed(0);
 
         // When
-        commits.commit(group);
-        commits.commit(group);
+        commits.commit(group, _ -> ID);
+        commits.commit(group, _ -> ID);
         boolean waiting = commits.isWaiting();
         commits.revoked(List.of(REVOKED));
-        commits.commit(group);
+        commits.commit(group, _ -> ID);
 
         // Then
         assertTrue(waiting);
