@@ -4,6 +4,7 @@ import io.takhin.common.model.CommitCondition;
 import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -17,6 +18,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /**
  * Commits the offsets of a consumer group. In automatic mode, it commits all records that the reader of standard output
@@ -122,8 +124,9 @@ final class Commits {
      * next call, which must follow a poll.
      *
      * @param topicIds returns the id of the topic that the records were read from; no other topic gets their offsets
+     * @throws TimeoutException if the outcome is unknown; the offsets are kept then, too
      */
-    void commit(Consumer<?, ?> consumer, Function<String, TopicId> topicIds) {
+    void commit(Consumer<?, ?> consumer, Function<String, TopicId> topicIds, Duration timeout) {
         var offsets = take();
         if (offsets.isEmpty()) {
             return;
@@ -132,7 +135,10 @@ final class Commits {
         conditional.replaceAll((partition, next) -> new OffsetAndMetadata(
                 next.offset(), next.leaderEpoch(), CommitCondition.of(topicIds.apply(partition.topic()))));
         try {
-            consumer.commitSync(conditional);
+            consumer.commitSync(conditional, timeout);
+        } catch (TimeoutException e) {
+            keep(offsets);
+            throw e;
         } catch (RebalanceInProgressException | CommitFailedException e) {
             // The next poll completes the rebalance, or joins the group again and reports the partitions as lost.
             keep(offsets);

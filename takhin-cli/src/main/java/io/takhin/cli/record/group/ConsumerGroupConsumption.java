@@ -155,7 +155,7 @@ public final class ConsumerGroupConsumption {
             public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
                 joined = false;
                 cutOutput();
-                commit(consumer);
+                topics.commit(commits, consumer);
                 commits.revoked(revoked);
             }
 
@@ -185,7 +185,7 @@ public final class ConsumerGroupConsumption {
         while (true) {
             if (Thread.interrupted()) {
                 topics.hurry();
-                commit(consumer);
+                topics.commit(commits, consumer);
                 throw new InterruptedException();
             }
             if (commits.isFull()) {
@@ -280,18 +280,10 @@ public final class ConsumerGroupConsumption {
             complete = output.await(POLL);
             count(output.written());
             commits.flushed(unreadBytes());
-            commit(consumer);
+            topics.commit(commits, consumer);
             if (!complete) {
                 stayMember(consumer, startNs);
             }
-        }
-    }
-
-    private void commit(Consumer<?, ?> consumer) {
-        if (commits.hasReady()) {
-            topics.refresh();
-            commits.forget(topics.deleted());
-            commits.commit(consumer, topics::idOf);
         }
     }
 
@@ -337,7 +329,7 @@ public final class ConsumerGroupConsumption {
         if (request.timeout().isPresent()
                 && nowNs - startNs > request.timeout().get().toNanos()) {
             if (request.toEnd() || request.countMax().isPresent()) {
-                commit(consumer);
+                topics.commit(commits, consumer);
                 throw TakhinException.of(
                         ErrorCode.DEADLINE,
                         "timed out after " + Text.duration(request.timeout().get()) + " with "
@@ -384,12 +376,12 @@ public final class ConsumerGroupConsumption {
 
         while (pipe != null && !request.manual() && !pipe.awaitRead(POLL)) {
             commits.flushed(unreadBytes());
-            commit(consumer);
+            topics.commit(commits, consumer);
             stayMember(consumer, startNs);
         }
         commits.flushed(0);
         output.end();
-        commit(consumer);
+        topics.commit(commits, consumer);
         while (commits.isWaiting()) {
             topics.watch();
             if (Thread.interrupted()) {
@@ -398,7 +390,7 @@ public final class ConsumerGroupConsumption {
             RecordOutput.requireTime(request, clock.getAsLong() - startNs);
             consumer.pause(consumer.assignment());
             consumer.poll(POLL);
-            commit(consumer);
+            topics.commit(commits, consumer);
         }
     }
 }

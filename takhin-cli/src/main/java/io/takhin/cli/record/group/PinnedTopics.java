@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -19,10 +18,12 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -36,6 +37,7 @@ final class PinnedTopics implements AutoCloseable {
 
     private static final long IDLE_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration FIRST_COMMIT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration ENDING_TIMEOUT = Duration.ofSeconds(4);
 
     private final Admin admin;
@@ -69,8 +71,30 @@ final class PinnedTopics implements AutoCloseable {
     }
 
     /** The id of a topic that was assigned and is not among {@link #deleted}. */
-    TopicId idOf(String topic) {
+    private TopicId idOf(String topic) {
         return Objects.requireNonNull(ids.get(topic), topic);
+    }
+
+    /** Commits the offsets of the topics that still exist. */
+    void commit(Commits commits, Consumer<?, ?> consumer) {
+        if (!commits.hasReady()) {
+            return;
+        }
+        forgetDeleted(commits);
+        try {
+            commits.commit(consumer, this::idOf, FIRST_COMMIT_TIMEOUT);
+        } catch (TimeoutException e) {
+            // The consumer retries the commit of a topic that was just deleted, without saying so.
+            forgetDeleted(commits);
+            commits.commit(consumer, this::idOf, commitTimeout);
+        }
+    }
+
+    private void forgetDeleted(Commits commits) {
+        if (System.nanoTime() - checkedNs > INTERVAL_NS) {
+            check(commitTimeout);
+        }
+        commits.forget(deleted);
     }
 
     /** Shortens the waits from now on, because the command is ending. */
@@ -87,17 +111,6 @@ final class PinnedTopics implements AutoCloseable {
     void requireFetched() {
         check(KafkaClients.CALL_TIMEOUT);
         requireNotDeleted();
-    }
-
-    /** Updates {@link #deleted}, unless that has just happened. Throws Kafka's exception if no node answers. */
-    void refresh() {
-        if (System.nanoTime() - checkedNs > INTERVAL_NS) {
-            check(commitTimeout);
-        }
-    }
-
-    Set<String> deleted() {
-        return Set.copyOf(deleted);
     }
 
     /** Throws NOT_FOUND within seconds of a deletion. Cheap enough for each step of a wait. */
@@ -121,7 +134,7 @@ final class PinnedTopics implements AutoCloseable {
     private void requireNotDeleted() {
         if (!deleted.isEmpty()) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, "topic " + deleted.first() + " was deleted")
-                    .withHint("if it was created again, repeat the command to read the new topic");
+                    .withHint("if it was created again, read the new topic with --from start");
         }
     }
 

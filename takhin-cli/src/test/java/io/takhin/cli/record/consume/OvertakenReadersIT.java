@@ -158,6 +158,9 @@ class OvertakenReadersIT {
         // Then
         assertEquals(ExitCode.NOT_FOUND, code, reader::err);
         assertFalse(out.toString(StandardCharsets.UTF_8).contains("new"));
+        if (option.startsWith("--group")) {
+            assertTrue(reader.err().contains("with --from start"), reader::err);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.takhin.cli.record.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.CommitCondition;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -23,12 +25,14 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class CommitsTest {
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final TopicId ID = new TopicId(1, 2);
     private static final TopicPartition KEPT = new TopicPartition("orders", 0);
     private static final TopicPartition REVOKED = new TopicPartition("orders", 1);
@@ -46,7 +50,7 @@ class CommitsTest {
         }
 
         @Override
-        public synchronized void commitSync(Map<TopicPartition, OffsetAndMetadata> committed) {
+        public synchronized void commitSync(Map<TopicPartition, OffsetAndMetadata> committed, Duration timeout) {
             if (!failures.isEmpty()) {
                 throw failures.remove();
             }
@@ -72,23 +76,25 @@ class CommitsTest {
         while (!commits.isEnded()) {
             Thread.onSpinWait();
         }
-        commits.commit(group, _ -> ID);
+        commits.commit(group, _ -> ID, TIMEOUT);
 
         // Then
         assertEquals(Map.of(KEPT, 4L), group.offsets);
     }
 
     @Test
-    void commitsNothingToDeletedTopics() {
+    void repeatsACommitWithoutTheDeletedTopics() {
         // Given
         var other = new TopicPartition("other", 0);
         var commits = Commits.automatic();
         List.of(KEPT, other).forEach(partition -> commits.written(partition, 5, Optional.empty(), 10));
         commits.flushed(0);
+        group.failures.add(new TimeoutException());
+        assertThrows(TimeoutException.class, () -> commits.commit(group, _ -> ID, TIMEOUT));
 
         // When
         commits.forget(Set.of("orders"));
-        commits.commit(group, _ -> ID);
+        commits.commit(group, _ -> ID, TIMEOUT);
 
         // Then
         assertEquals(Map.of(other, 6L), group.offsets);
@@ -105,11 +111,11 @@ class CommitsTest {
         commits.flushed(0);
 
         // When
-        commits.commit(group, _ -> ID);
-        commits.commit(group, _ -> ID);
+        commits.commit(group, _ -> ID, TIMEOUT);
+        commits.commit(group, _ -> ID, TIMEOUT);
         boolean waiting = commits.isWaiting();
         commits.revoked(List.of(REVOKED));
-        commits.commit(group, _ -> ID);
+        commits.commit(group, _ -> ID, TIMEOUT);
 
         // Then
         assertTrue(waiting);
