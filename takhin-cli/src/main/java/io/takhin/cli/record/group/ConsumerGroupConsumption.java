@@ -155,8 +155,11 @@ public final class ConsumerGroupConsumption {
             public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
                 joined = false;
                 cutOutput();
-                topics.commit(commits, consumer);
-                commits.revoked(revoked);
+                try {
+                    topics.commit(commits, consumer);
+                } finally {
+                    commits.revoked(revoked);
+                }
             }
 
             @Override

@@ -27,8 +27,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Notices that a topic was deleted. Kafka's consumer keeps its positions by name, so it would continue and commit them
- * in a new topic of that name. Used by one thread.
+ * Keeps the fetches and commits of a member to the topics that it started with. Kafka's consumer keeps its positions by
+ * name, so it would continue and commit them in a new topic of that name. Used by one thread.
  */
 final class PinnedTopics implements AutoCloseable {
 

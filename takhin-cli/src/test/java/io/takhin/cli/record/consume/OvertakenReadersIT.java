@@ -3,6 +3,7 @@ package io.takhin.cli.record.consume;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,10 +28,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -43,6 +46,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -282,6 +286,51 @@ class OvertakenReadersIT {
 
             // Then
             assertTrue(reader.join().err().contains("other members read some of the partitions"), reader.join()::err);
+        }
+    }
+
+    @Test
+    @Timeout(180)
+    void aTopicHasOnlyOffsetsThatWereCommittedForItsId() throws Exception {
+        // Given
+        var random = new Random(SEED);
+        var partition = new TopicPartition("generated", 0);
+        var ids = new ArrayList<TopicId>();
+        List<Long> expected = List.of();
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
+            for (long step = 0; step < 40; step++) {
+                // When the topic may be created again, and a commit for its current or previous id arrives
+                if (ids.size() < 2 || random.nextInt(4) == 0) {
+                    if (!ids.isEmpty()) {
+                        admin.deleteTopics(List.of("generated")).all().get();
+                    }
+                    var created = admin.createTopics(List.of(new NewTopic("generated", 1, (short) 1)));
+                    ids.addFirst(
+                            TopicId.parse(created.topicId("generated").get().toString()));
+                    expected = List.of();
+                }
+                int age = random.nextInt(Math.min(2, ids.size()));
+                var offset = new OffsetAndMetadata(step, CommitCondition.of(ids.get(age)));
+                var commit = admin.alterConsumerGroupOffsets("generated", Map.of(partition, offset))
+                        .all();
+
+                // Then
+                if (age == 0) {
+                    commit.get();
+                    expected = List.of(step);
+                } else {
+                    assertInstanceOf(
+                            UnknownTopicOrPartitionException.class,
+                            assertThrows(ExecutionException.class, commit::get).getCause());
+                }
+                var stored = admin.listConsumerGroupOffsets("generated")
+                        .partitionsToOffsetAndMetadata()
+                        .get();
+                assertEquals(
+                        expected,
+                        stored.values().stream().map(OffsetAndMetadata::offset).toList(),
+                        "step " + step);
+            }
         }
     }
 
