@@ -52,6 +52,9 @@ class DamagedReplicaIT {
             // Readers find the damage, not the background check.
             cluster.set("TAKHIN_STORAGE_SCRUB_RATE", "0B");
             cluster.startVoters(1, 2, 3);
+            createTopic();
+            // A transfer suspends leader balancing, which would send the readers to an intact replica.
+            cluster.await("node 1 leads", () -> leads(1));
             fill();
             int damaged = leader();
 
@@ -85,11 +88,14 @@ class DamagedReplicaIT {
         return number + "-".repeat(400);
     }
 
-    private void fill() {
+    private void createTopic() {
         cluster.call(
                 1,
                 AdminMethods.TOPIC_CREATE,
                 new TopicCreate.Request(TOPIC, 1, 3, Map.of("segment.bytes", "1048576"), false, false));
+    }
+
+    private void fill() {
         var config = Map.<String, Object>of("bootstrap.servers", bootstrap());
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             for (int n = 0; n < RECORDS; n++) {

@@ -193,6 +193,7 @@ class HandOverIT {
     }
 
     private static PartitionId partition(RaftCluster cluster) throws Exception {
+        cluster.holdLeaders();
         var topic = done(cluster.node(1).createTopic(new NewTopic("orders", 1, 3, Map.of()), ChangeOptions.DEFAULT));
         // Leadership is never transferred to an unreachable node.
         cluster.nodes()

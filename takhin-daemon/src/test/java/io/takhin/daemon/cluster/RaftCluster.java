@@ -2,11 +2,14 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.net.NodeTls;
+import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.Membership;
+import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.RecordedFaults;
+import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.PartitionStatus;
 import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
@@ -174,6 +177,12 @@ final class RaftCluster implements AutoCloseable {
                 throw new AssertionError("node " + id + ": " + node.cluster().notReadyReason(), e);
             }
         });
+    }
+
+    /** Suspends leader balancing, which starts ten seconds after the nodes, for a test that depends on who leads. */
+    void holdLeaders() throws Exception {
+        var hold = MetadataGroup.toBytes(new MetadataCommand.HoldLeaders(Long.MAX_VALUE));
+        Records.done(node(1).localRaftGroups().metadata().client().command(hold, AWAIT_TIMEOUT));
     }
 
     /** The node that leads a partition, once all running nodes agree on it. */

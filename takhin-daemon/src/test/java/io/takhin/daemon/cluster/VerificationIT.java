@@ -67,8 +67,9 @@ class VerificationIT {
     private int follower;
 
     @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
+    void start(@TempDir Path directory) throws Exception {
         cluster = RaftCluster.start(directory, 3, 1);
+        cluster.holdLeaders();
     }
 
     @AfterAll

@@ -32,6 +32,7 @@ class WrongClockIT {
     void recordsExpireOnlyByTheClocksOfAMajority(@TempDir Path directory) throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1, RaftFixture.forgetful())) {
             // Given: a record that a slow leader has stamped
+            cluster.holdLeaders();
             var topic = new NewTopic("orders", 1, 3, Map.of("message.timestamp.type", "LogAppendTime"));
             var partition = done(cluster.node(1).createTopic(topic, ChangeOptions.DEFAULT))
                     .partition(0);
