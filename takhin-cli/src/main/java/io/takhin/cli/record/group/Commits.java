@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -124,7 +125,7 @@ final class Commits {
      * next call, which must follow a poll.
      *
      * @param topicIds returns the id of the topic that the records were read from; no other topic gets their offsets
-     * @throws TimeoutException if the outcome is unknown; the offsets are kept then, too
+     * @throws TimeoutException if the outcome is unknown; the offsets are kept then, as after an interrupt
      */
     void commit(Consumer<?, ?> consumer, Function<String, TopicId> topicIds, Duration timeout) {
         var offsets = take();
@@ -136,7 +137,7 @@ final class Commits {
                 next.offset(), next.leaderEpoch(), CommitCondition.of(topicIds.apply(partition.topic()))));
         try {
             consumer.commitSync(conditional, timeout);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException | InterruptException e) {
             keep(offsets);
             throw e;
         } catch (RebalanceInProgressException | CommitFailedException e) {

@@ -73,6 +73,7 @@ public final class ConsumerGroupConsumption {
     private Map<TopicPartition, Long> ends = Map.of();
     private long count;
     private boolean joined;
+    private boolean leaving;
 
     /** When the last record arrived, or the group assigned partitions to this member. */
     private long lastNs;
@@ -122,6 +123,8 @@ public final class ConsumerGroupConsumption {
                 } catch (TimeoutException e) {
                     topics.look();
                     throw e;
+                } finally {
+                    member.leaving = true;
                 }
             }
         } catch (InterruptException e) {
@@ -132,6 +135,7 @@ public final class ConsumerGroupConsumption {
         }
     }
 
+    /** Revokes all partitions, which makes the last commit. */
     private static void leave(Consumer<?, ?> consumer, PinnedTopics topics) {
         Thread.interrupted(); // leaving the group needs the network
         topics.hurry();
@@ -158,7 +162,7 @@ public final class ConsumerGroupConsumption {
                 try {
                     topics.commit(commits, consumer);
                 } finally {
-                    commits.revoked(revoked);
+                    release(revoked);
                 }
             }
 
@@ -166,7 +170,7 @@ public final class ConsumerGroupConsumption {
             public void onPartitionsLost(Collection<TopicPartition> lost) {
                 joined = false;
                 cutOutput();
-                commits.revoked(lost); // without a commit: other members may have committed later offsets
+                release(lost); // without a commit: other members may have committed later offsets
             }
 
             @Override
@@ -187,8 +191,6 @@ public final class ConsumerGroupConsumption {
         lastNs = startNs;
         while (true) {
             if (Thread.interrupted()) {
-                topics.hurry();
-                topics.commit(commits, consumer);
                 throw new InterruptedException();
             }
             if (commits.isFull()) {
@@ -216,6 +218,14 @@ public final class ConsumerGroupConsumption {
                 return;
             }
         }
+    }
+
+    private void release(Collection<TopicPartition> partitions) {
+        if (leaving && commits.hasReady()) {
+            invocation.warn("the last commit was not confirmed, so consumer group " + request.group()
+                    + " may get some records again");
+        }
+        commits.revoked(partitions);
     }
 
     /** Warns if the run ends before the requested count or end offsets are reached. */

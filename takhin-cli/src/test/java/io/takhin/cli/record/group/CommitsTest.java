@@ -24,6 +24,7 @@ import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,23 @@ class CommitsTest {
 
         // Then
         assertEquals(Map.of(KEPT, 4L), group.offsets);
+    }
+
+    @Test
+    void repeatsACommitThatWasInterrupted() {
+        // Given
+        var commits = Commits.automatic();
+        commits.written(KEPT, 5, Optional.empty(), 10);
+        commits.flushed(0);
+        group.failures.add(new InterruptException("signal"));
+        var _ = Thread.interrupted(); // set by that constructor
+        assertThrows(InterruptException.class, () -> commits.commit(group, _ -> ID, TIMEOUT));
+
+        // When
+        commits.commit(group, _ -> ID, TIMEOUT);
+
+        // Then
+        assertEquals(Map.of(KEPT, 6L), group.offsets);
     }
 
     @Test
