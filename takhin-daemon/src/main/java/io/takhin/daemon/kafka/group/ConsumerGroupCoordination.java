@@ -137,6 +137,10 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
     public void close() {
         watcher.close();
         images.close();
+        if (!images.isStarted()) {
+            // Kafka's service has its threads from its creation, but stops them only if it was started.
+            service.startup(() -> 1);
+        }
         service.shutdown();
     }
 
