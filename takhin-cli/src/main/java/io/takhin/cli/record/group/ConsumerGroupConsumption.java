@@ -137,9 +137,8 @@ public final class ConsumerGroupConsumption {
 
     /** Revokes all partitions, which makes the last commit. */
     private static void leave(Consumer<?, ?> consumer, PinnedTopics topics) {
-        Thread.interrupted(); // leaving the group needs the network
         topics.hurry();
-        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+        KafkaClients.leave(() -> consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)));
     }
 
     private void consume(Consumer<byte[], byte[]> consumer) throws IOException, InterruptedException {

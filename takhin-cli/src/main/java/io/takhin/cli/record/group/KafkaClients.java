@@ -5,6 +5,8 @@ import io.takhin.common.error.TakhinException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -60,6 +62,23 @@ final class KafkaClients {
         configs.put("metadata.max.age.ms", 10_000);
         configs.put("default.api.timeout.ms", (int) CALL_TIMEOUT.toMillis());
         return configs;
+    }
+
+    /**
+     * Closes a consumer in a thread that no signal interrupts, so that it commits and leaves its group. Ctrl-C also
+     * closes the pipe, so the interrupt can come after the command has begun to end.
+     *
+     * @param close must have a timeout
+     */
+    static void leave(Runnable close) {
+        try {
+            CompletableFuture.runAsync(close, Thread.ofPlatform().daemon().name("takhin-leave")::start)
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            var _ = Thread.interrupted();
+        }
     }
 
     static TakhinException translated(KafkaException e, ConsumerGroupRequest request) {

@@ -28,7 +28,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Keeps the fetches and commits of a member to the topics that it started with. Kafka's consumer keeps its positions by
- * name, so it would continue and commit them in a new topic of that name. Used by one thread.
+ * name, so it would continue and commit them in a new topic of that name. Used by one thread at a time.
  */
 final class PinnedTopics implements AutoCloseable {
 

@@ -177,8 +177,7 @@ public final class ShareGroupConsumption {
                 }
                 new ShareGroupConsumption(invocation, request, output, consumer).consume();
             } finally {
-                Thread.interrupted(); // leaving the group needs the network
-                consumer.close(CLOSE_TIMEOUT);
+                KafkaClients.leave(() -> consumer.close(CLOSE_TIMEOUT));
             }
         } catch (InterruptException e) {
             var _ = Thread.interrupted();

@@ -1,12 +1,14 @@
 package io.takhin.cli.record.consume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
 import io.takhin.common.Pause;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,33 +26,40 @@ class InterruptedMemberIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void warnsIfItsLastCommitIsNotConfirmed(boolean killed, @TempDir Path directory) throws Exception {
-        try (var daemons = new Daemons()) {
-            // Given a record that was printed, and a node that may have died before the commit
+        try (var daemons = new Daemons();
+                var script = new PipedOutputStream()) {
+            // Given a record that was just acknowledged, and a node that may have died before the commit
             daemons.startVoters(directory, 1);
             assertEquals(ExitCode.OK, daemons.cli(1).run("topic", "create", "orders"));
             var line = new ByteArrayInputStream("one\n".getBytes(StandardCharsets.US_ASCII));
             assertEquals(ExitCode.OK, daemons.cli(1).withRealTimeouts().in(line).run("produce", "orders"));
-            var out = new ByteArrayOutputStream() {
-                @Override
-                public synchronized void write(byte[] bytes, int from, int length) {
-                    if (killed && size() == 0) {
-                        daemons.kill(1);
-                    }
-                    super.write(bytes, from, length);
-                }
-            };
-            var member = daemons.cli(1).withRealTimeouts().writingTo(out);
-            var command = Thread.ofPlatform().start(() -> member.run("consume", "orders", "--group", "g"));
-            Daemons.await("the record", () -> out.size() > 0);
+            var in = new PipedInputStream(script);
+            var member = daemons.cli(1).withRealTimeouts().in(in);
+            var command = Thread.ofPlatform()
+                    .start(() -> member.run("consume", "orders", "--group", "g", "--commit", "manual"));
+            Daemons.await("the record", () -> !member.out().isEmpty());
             Pause.of(Duration.ofSeconds(1));
+            if (killed) {
+                daemons.kill(1);
+            }
+            // The line has been counted once the byte after it is read.
+            script.write(new byte[] {'\n', ' '});
+            script.flush();
+            while (in.available() > 0) {
+                Thread.onSpinWait();
+            }
 
-            // When
-            command.interrupt();
-            command.join();
+            // When: also while it leaves, as after Ctrl-C has closed its pipe first
+            do {
+                command.interrupt();
+            } while (!command.join(Duration.ofMillis(1)));
 
             // Then
             assertEquals(killed, member.err().contains("last commit was not confirmed"), member::err);
             if (!killed) {
+                var group = daemons.cli(1);
+                assertEquals(ExitCode.OK, group.run("group", "describe", "g"), group::err);
+                assertTrue(group.out().contains("Empty"), group::out);
                 var next = daemons.cli(1).withRealTimeouts();
                 assertEquals(ExitCode.OK, next.run("consume", "orders", "--group", "g", "--to", "end"), next::err);
                 assertEquals("", next.out());
