@@ -86,7 +86,7 @@ public final class KnownIncarnations {
     public synchronized PeerAdmission admit(ReplicaQuery.Admit query) throws IOException {
         if (!query.votersKey().equals(votersKey)) {
             return PeerAdmission.refused(
-                    "a node that was asked to admit node " + query.nodeId()
+                    "the node that received the admission request of node " + query.nodeId()
                             + " has other initial voters, or was added to its cluster later",
                     START_OVER);
         }
