@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -166,12 +167,14 @@ class LongLifeIT {
                         .toList())
                 .all()
                 .get();
+        var replies = new ArrayList<Future<?>>();
         for (var name : some) {
-            producer.send(new ProducerRecord<>(name, "record")).get();
-            var offset = new OffsetAndMetadata(1);
-            admin.alterConsumerGroupOffsets(name, Map.of(new TopicPartition(name, 0), offset))
-                    .all()
-                    .get();
+            var offset = Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(1));
+            replies.add(admin.alterConsumerGroupOffsets(name, offset).all());
+            replies.add(producer.send(new ProducerRecord<>(name, "record")));
+        }
+        for (var reply : replies) {
+            reply.get();
         }
         admin.deleteConsumerGroups(some).all().get();
         admin.deleteTopics(some).all().get();
@@ -216,8 +219,8 @@ class LongLifeIT {
                     "PeerRoutes$Route",
                     "ElectionRate$Group" -> 0;
             // The recent terms of both Raft groups, and the last removed nodes.
-            case "LogPosition" -> 4 * 256;
-            case "bytes of the largest snapshot" -> 16 * Math.min(256, ROUNDS * (ELECTIONS + 10L)) + 1000;
+            case "LogPosition", "EntryChecksum" -> 4 * 512;
+            case "bytes of the largest snapshot" -> 20 * Math.min(512, 2 * ROUNDS * (ELECTIONS + 10L)) + 1000;
             case "bytes of small files" -> 100;
             case "bytes of records" -> 100_000 + 1000L * ROUNDS;
             // Each of the three shards of Kafka's coordinator removes cleared references after 10,000 new ones.

@@ -8,6 +8,7 @@ import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
+import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMark;
 import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
@@ -73,6 +74,11 @@ record AcknowledgedWrites(EmbeddedCluster cluster) {
                                     .count()
                             == 1);
         }
+    }
+
+    /** The last entry of a Raft group that a node has stored as committed. */
+    LogPosition committed(int id, String group) {
+        return mark(id, group).committed();
     }
 
     private LogMark mark(int id, String group) {

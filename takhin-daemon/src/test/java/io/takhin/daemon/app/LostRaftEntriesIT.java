@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a cluster and its operator do after nodes have lost the ends of their Raft logs. */
@@ -415,6 +416,57 @@ class LostRaftEntriesIT {
             cluster.awaitHealthy();
             writes.assertPresent(0, 2, 3, 4, 5);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void reportsARolledBackMajorityThatHasUsedATermAgain(SecondHistory second) throws Exception {
+        // Given: only node 1 has the first history
+        form(3);
+        writes.awaitCommitted();
+        long term = writes.committed(1, "data-0").term() + 4;
+        cluster.kill(1, 2, 3);
+        cluster.save("older", 2, 3);
+        cluster.start(1, 2);
+        advanceTo(term, 1, 2);
+        writes.produce(List.of("first", "history", "of", "the", "term"));
+        writes.awaitCommitted();
+        cluster.kill(1, 2);
+        cluster.restore("older", 2, 3);
+        cluster.start(2, 3);
+        advanceTo(term, 2, 3);
+        writes.produce(Collections.nCopies(second == SecondHistory.SHORTER ? 2 : 10, "second"));
+        if (second == SecondHistory.IN_A_LATER_TERM || second == SecondHistory.IN_A_SNAPSHOT) {
+            advanceTo(term + 2, 2, 3);
+        }
+        if (second == SecondHistory.IN_A_SNAPSHOT) {
+            writes.produce(List.of("later"));
+            writes.awaitCommitted();
+            cluster.snapshot();
+        }
+
+        // When
+        cluster.start(1);
+
+        // Then
+        awaitProblem("raft-log-diverged", "the leader of data-0 lacks");
+    }
+
+    /** Transfers the leadership back and forth until the data group has reached a term. */
+    private void advanceTo(long term, int one, int other) {
+        cluster.awaitReady(one, other);
+        for (int turn = 0; writes.committed(one, "data-0").term() < term; turn++) {
+            cluster.lead(turn % 2 == 0 ? one : other);
+            writes.awaitCommitted();
+        }
+    }
+
+    /** How the returning node meets the entries that the majority has written since its rollback. */
+    enum SecondHistory {
+        SHORTER,
+        LONGER,
+        IN_A_LATER_TERM,
+        IN_A_SNAPSHOT
     }
 
     @Test

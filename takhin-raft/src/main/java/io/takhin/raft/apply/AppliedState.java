@@ -151,10 +151,10 @@ public final class AppliedState {
             }
             // If an installation failed half-way, the leader continues with log entries instead.
             abandonInstall();
-            int bytes = entry.remaining();
+            var command = entry.duplicate();
             var reply = EntryParts.isPart(entry) ? applyPart(at, entry) : applyWhole(at, entry.asReadOnlyBuffer());
-            advance(at);
-            bytesSinceSnapshot += bytes;
+            advance(at, command);
+            bytesSinceSnapshot += command.remaining();
             if (snapshotDeferred
                     || bytesSinceSnapshot >= limits.bytes
                     || nanoTime.getAsLong() - snapshotNanos >= limits.intervalNanos) {
@@ -178,10 +178,8 @@ public final class AppliedState {
         return parts.add(at, part).map(entry -> applyWhole(at, entry)).orElseGet(() -> new byte[0]);
     }
 
-    private void advance(LogPosition at) {
-        if (at.term() != last.term()) {
-            snapshotter.termBegan(at);
-        }
+    private void advance(LogPosition at, ByteBuffer command) {
+        snapshotter.applied(at, command);
         last = at;
         if (!parts.isPending(at)) {
             parts.close();
@@ -239,7 +237,7 @@ public final class AppliedState {
             if (sealed || at.index() <= included.index()) {
                 return false;
             }
-            advance(at);
+            advance(at, ByteBuffer.allocate(0));
             return true;
         } finally {
             lock.unlock();

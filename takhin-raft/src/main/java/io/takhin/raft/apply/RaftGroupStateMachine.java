@@ -323,7 +323,8 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
             return Optional.empty();
         }
         try {
-            var copied = state.install(source, log.join()::requireConsistent);
+            var copied =
+                    state.install(source, snapshot -> log.join().requireConsistent(snapshot, snapshotter.termStarts()));
             pendingInstallIndex = firstInLog.index();
             return Optional.of(copied);
         } catch (UnsupportedLevelException e) {

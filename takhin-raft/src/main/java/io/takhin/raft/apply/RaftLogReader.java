@@ -1,8 +1,10 @@
 package io.takhin.raft.apply;
 
+import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,7 +25,8 @@ public interface RaftLogReader {
     /**
      * Checks that a leader's snapshot continues the entries that this replica knows to be committed.
      *
+     * @param applied this replica's {@link Snapshot#termStarts}
      * @throws IOException if it does not, which only a disk that loses entries can cause
      */
-    default void requireConsistent(Snapshot snapshot) throws IOException {}
+    default void requireConsistent(Snapshot snapshot, List<EntryChecksum> applied) throws IOException {}
 }

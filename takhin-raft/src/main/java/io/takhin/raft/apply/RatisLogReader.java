@@ -1,8 +1,10 @@
 package io.takhin.raft.apply;
 
+import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -32,14 +34,16 @@ record RatisLogReader(RaftServer server, RaftGroupId group) implements RaftLogRe
     }
 
     @Override
-    public void requireConsistent(Snapshot snapshot) throws IOException {
+    public void requireConsistent(Snapshot snapshot, List<EntryChecksum> applied) throws IOException {
         var division = server.getDivision(group);
         long term = division.getInfo().getCurrentTerm();
         if (snapshot.at().term() > term) {
             // The next start would take the stored vote for an outdated file.
             throw new IOException("the snapshot is of a later term than this replica knows");
         }
-        LogGuard.of(division).requireConsistent(term, snapshot.terms()::stream);
+        var guard = LogGuard.of(division);
+        guard.compare(snapshot.termStarts(), applied);
+        guard.requireConsistent(term, () -> snapshot.termStarts().stream().map(EntryChecksum::at));
     }
 
     private RaftLog log() throws IOException {

@@ -331,10 +331,11 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         int count = request.getEntriesCount();
         // Opened first, because that may fail: from here on the connection fails the requests that count as sent.
         var connection = count == 0 ? rpc.heartbeatsTo(getFollowerId()).get() : entries.get();
+        var message = startsAtUnconfirmedEntry(request) ? SharedEntry.withPrevious(request, getRaftLog()) : request;
         var sent = track(request);
         int bytes = request.getSerializedSize();
         var _ = connection
-                .call(PeerFrameType.APPEND, request, AppendEntriesReplyProto.parser())
+                .call(PeerFrameType.APPEND, message, AppendEntriesReplyProto.parser())
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
                         deferral.answered(
@@ -345,6 +346,13 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
                         wake();
                     }
                 });
+    }
+
+    private boolean startsAtUnconfirmedEntry(AppendEntriesRequestProto request) {
+        return request.getEntriesCount() > 0
+                && request.hasPreviousLog()
+                && inFlight.isEmpty()
+                && request.getPreviousLog().getIndex() > getFollower().getMatchIndex();
     }
 
     /** Records that a request is sent. Callers must hold {@link #sending}. */

@@ -2,6 +2,7 @@ package io.takhin.raft.peer;
 
 import io.takhin.raft.RatisForms;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -76,17 +77,21 @@ final class PeerRequests {
 
     /** Handles entries or a heartbeat. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
-        guard(division(request.getServerRequest()))
-                .requireConsistent(
-                        request.getLeaderTerm(),
-                        () -> Stream.concat(
-                                request.hasPreviousLog()
-                                        ? Stream.of(RatisForms.position(request.getPreviousLog()))
-                                        : Stream.empty(),
-                                request.getEntriesList().stream().map(RatisForms::position)));
+        var division = division(request.getServerRequest());
+        var guard = guard(division);
+        if (request.getEntriesCount() > 0) {
+            var shared = SharedEntry.of(request, division.getRaftLog().getNextIndex() - 1);
+            guard.compare(shared.stream().toList(), List.of());
+        }
+        guard.requireConsistent(
+                request.getLeaderTerm(),
+                () -> Stream.concat(
+                        request.hasPreviousLog()
+                                ? Stream.of(RatisForms.position(request.getPreviousLog()))
+                                : Stream.empty(),
+                        request.getEntriesList().stream().map(RatisForms::position)));
         boolean isLearner = request.getInitializing()
-                && division(request.getServerRequest()).getRaftConf().getPeer(server.getId(), RaftPeerRole.LISTENER)
-                        != null;
+                && division.getRaftConf().getPeer(server.getId(), RaftPeerRole.LISTENER) != null;
         return server.appendEntriesAsync(
                 isLearner ? request.toBuilder().setInitializing(false).build() : request);
     }

@@ -1,5 +1,6 @@
 package io.takhin.raft.snapshot;
 
+import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,19 +13,22 @@ import java.util.zip.CRC32C;
  * A group's state at one index, in the format of files and requests. Big-endian:
  *
  * <pre>
- * u32 "TKC2" | u32 CRC-32C of all that follows | i64 term | i64 index | i32 bytes that follow |
- * i32 number of terms | (i64 term | i64 index)... | body
+ * u32 "TKC3" | u32 CRC-32C of all that follows | i64 term | i64 index | i32 bytes that follow |
+ * i32 number of term starts | (i64 term | i64 index | u32 checksum)... | body
  * </pre>
  *
  * @param at the last entry in it
- * @param terms the first entry of each recent term, by which a replica checks that the snapshot continues its own log
+ * @param termStarts the first entry and the first command of each recent term, by which a replica checks that the
+ *     snapshot continues its own log
  * @param body the state in the group's own format
  */
-public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
+public record Snapshot(LogPosition at, List<EntryChecksum> termStarts, byte[] body) {
 
-    private static final int MAGIC = 0x544B4332;
+    private static final int MAGIC = 0x544B4333;
 
-    /** Size of the serialized form up to the terms, in bytes. */
+    private static final int TERM_START_BYTES = 8 + 8 + 4;
+
+    /** Size of the serialized form up to the term starts, in bytes. */
     public static final int HEADER_BYTES = 4 + 4 + 8 + 8 + 4;
 
     /** A snapshot without earlier terms. */
@@ -39,15 +43,16 @@ public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
 
     /** Serializes the snapshot for a file, whose checksum is XORed with the id of its Raft group. */
     byte[] toBytes(int groupId) {
-        int size = Integer.BYTES + terms.size() * 2 * Long.BYTES + body.length;
+        int size = Integer.BYTES + termStarts.size() * TERM_START_BYTES + body.length;
         var bytes = ByteBuffer.allocate(HEADER_BYTES + size)
                 .putInt(MAGIC)
                 .putInt(0)
                 .putLong(at.term())
                 .putLong(at.index())
                 .putInt(size)
-                .putInt(terms.size());
-        terms.forEach(start -> bytes.putLong(start.term()).putLong(start.index()));
+                .putInt(termStarts.size());
+        termStarts.forEach(start ->
+                bytes.putLong(start.at().term()).putLong(start.at().index()).putInt(start.checksum()));
         bytes.put(body);
         return bytes.putInt(4, crc(bytes.array()) ^ groupId).array();
     }
@@ -68,13 +73,14 @@ public record Snapshot(LogPosition at, List<LogPosition> terms, byte[] body) {
         }
         var at = new LogPosition(in.getLong(), in.getLong());
         int count = in.getInt() == in.remaining() && in.remaining() >= Integer.BYTES ? in.getInt() : -1;
-        if (count < 0 || count > in.remaining() / (2 * Long.BYTES)) {
+        if (count < 0 || count > in.remaining() / TERM_START_BYTES) {
             throw new IOException("the lengths in a snapshot do not match its size");
         }
-        var terms = Stream.generate(() -> new LogPosition(in.getLong(), in.getLong()))
+        var termStarts = Stream.generate(
+                        () -> new EntryChecksum(new LogPosition(in.getLong(), in.getLong()), in.getInt()))
                 .limit(count)
                 .toList();
-        return new Snapshot(at, terms, Arrays.copyOfRange(bytes, in.position(), bytes.length));
+        return new Snapshot(at, termStarts, Arrays.copyOfRange(bytes, in.position(), bytes.length));
     }
 
     /** The size of the serialized form that begins with these bytes, which include the header; not validated. */

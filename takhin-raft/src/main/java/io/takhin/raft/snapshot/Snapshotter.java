@@ -1,8 +1,10 @@
 package io.takhin.raft.snapshot;
 
+import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +31,8 @@ public final class Snapshotter {
     /** Maximum total time that a snapshot is kept for a copy, so that the Raft log does not grow without bound. */
     private static final long PIN_NANOS_MAX = 600_000_000_000L;
 
-    /** Maximum number of terms whose first entries a snapshot names. */
-    private static final int TERMS_MAX = 256;
+    /** Maximum number of {@link Snapshot#termStarts}, which is enough for 256 terms. */
+    private static final int TERM_STARTS_MAX = 512;
 
     private final String group;
     private final SnapshotStore store;
@@ -40,7 +42,7 @@ public final class Snapshotter {
     private final AtomicBoolean underWay = new AtomicBoolean();
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile long newestMs;
-    private volatile List<LogPosition> terms = List.of();
+    private volatile List<EntryChecksum> termStarts = List.of();
     private volatile Pin pin = Pin.NONE;
     private volatile String problem = "";
 
@@ -85,14 +87,29 @@ public final class Snapshotter {
 
     /** Notes that the state was replaced by that of a snapshot. */
     public void continues(Snapshot snapshot) {
-        terms = snapshot.terms();
+        termStarts = snapshot.termStarts();
     }
 
-    /** Notes that the first entry of a term was applied. Called by one thread at a time. */
-    public void termBegan(LogPosition first) {
-        var before = terms;
-        terms = Stream.concat(before.stream().skip(before.size() < TERMS_MAX ? 0 : 1), Stream.of(first))
-                .toList();
+    /**
+     * Records an applied entry if it is the first entry or the first command of its term. Called by one thread at a
+     * time.
+     *
+     * @param command empty for an entry without a command
+     */
+    public void applied(LogPosition at, ByteBuffer command) {
+        var before = termStarts;
+        var last = before.isEmpty() ? null : before.getLast();
+        if (last == null || last.at().term() != at.term() || (last.checksum() == 0 && command.hasRemaining())) {
+            termStarts = Stream.concat(
+                            before.stream().skip(before.size() < TERM_STARTS_MAX ? 0 : 1),
+                            Stream.of(EntryChecksum.of(at, command)))
+                    .toList();
+        }
+    }
+
+    /** The {@link Snapshot#termStarts} up to the last applied entry. */
+    public List<EntryChecksum> termStarts() {
+        return termStarts;
     }
 
     /** The newest snapshot on disk. */
@@ -216,7 +233,11 @@ public final class Snapshotter {
     public void writeNow(LogPosition at, RaftGroupMachine.Captured captured) throws IOException {
         captured.flush();
         var snapshot = new Snapshot(
-                at, terms.stream().filter(first -> first.index() <= at.index()).toList(), captured.body());
+                at,
+                termStarts.stream()
+                        .filter(start -> start.at().index() <= at.index())
+                        .toList(),
+                captured.body());
         synchronized (this) {
             if (ended || newest.filter(other -> other.at().index() > at.index()).isPresent()) {
                 return;

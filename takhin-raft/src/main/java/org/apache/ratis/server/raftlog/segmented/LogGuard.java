@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
 import io.takhin.raft.loss.LogDoubt;
@@ -8,6 +9,7 @@ import io.takhin.raft.loss.LogMarkFile;
 import io.takhin.raft.loss.LogReport;
 import io.takhin.raft.loss.VotingRule;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -121,6 +123,24 @@ public final class LogGuard implements LogIntegrity {
     @Override
     public Optional<LogPosition> contradicted() {
         return Optional.ofNullable(contradicted);
+    }
+
+    /**
+     * Compares entries of a leader with this replica's entries at the same positions. After a difference,
+     * {@link #requireConsistent} fails.
+     *
+     * @param applied entries of this replica that may have been purged from its log
+     * @throws IOException if the log can't be read
+     */
+    public void compare(List<EntryChecksum> leaders, List<EntryChecksum> applied) throws IOException {
+        for (var entry : leaders) {
+            var own = log.get(entry.at().index());
+            if (own != null
+                    ? EntryChecksum.of(own).contradicts(entry)
+                    : applied.stream().anyMatch(entry::contradicts)) {
+                contradicted = committed().max(entry.at());
+            }
+        }
     }
 
     /**
