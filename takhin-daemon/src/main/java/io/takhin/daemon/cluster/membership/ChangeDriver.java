@@ -140,8 +140,10 @@ public final class ChangeDriver {
                 group.tryTransfer(leader, successor(goal), TRANSFER_TIMEOUT);
                 return false;
             }
-            group.changeMembers(leader, group.membership(), goal);
-            return true;
+            var members = group.membership();
+            var next = members.towards(goal);
+            group.changeMembers(leader, members, next);
+            return next.equals(goal);
         } catch (IOException e) {
             logDelay(change, String.valueOf(e.getMessage()));
             cancelStaging(leader, change);

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.propose;
 
+import java.util.Objects;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.core.Outcome;
@@ -103,7 +104,7 @@ public final class Peers implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for node " + peer.id(), e);
         } catch (ExecutionException e) {
-            throw new IOException("node " + peer.id() + " does not answer: " + e.getCause(), e);
+            throw new IOException("node " + peer.id() + " does not answer: " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
         } catch (TimeoutException e) {
             throw new IOException("node " + peer.id() + " did not answer within " + WAIT_S + " s", e);
         }

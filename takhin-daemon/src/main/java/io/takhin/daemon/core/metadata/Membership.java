@@ -77,6 +77,18 @@ public record Membership(List<NodeAddress> voters, List<NodeAddress> learners) {
                 learners.stream().filter(node -> node.id() != id).toList());
     }
 
+    /**
+     * The next membership on the way to a goal, in which at most one node has gained or lost its vote. Voters are added
+     * before others are removed.
+     */
+    public Membership towards(Membership goal) {
+        var steps = Stream.concat(
+                        goal.voters.stream().filter(node -> !votes(node.id())).map(this::withVoter),
+                        voters.stream().filter(node -> !goal.votes(node.id())).map(node -> without(node.id())))
+                .toList();
+        return steps.size() > 1 ? steps.getFirst() : goal;
+    }
+
     private static List<NodeAddress> plus(List<NodeAddress> nodes, NodeAddress node) {
         var more = new ArrayList<>(nodes);
         more.add(node);

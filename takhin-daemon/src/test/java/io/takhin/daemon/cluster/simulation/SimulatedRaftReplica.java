@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.simulation;
 
+import java.util.stream.Stream;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.kafka.api.Leadership;
@@ -196,6 +197,13 @@ record SimulatedRaftReplica(RaftProtocol raft) implements RaftReplica, ReplicaMa
     public void changeMembers(RaftMember leader, RaftMembers from, RaftMembers to) throws IOException {
         if (raft.node.bug() == PlantedBug.MEMBERS_NEVER_CHANGE && !name().equals(RaftGroupIds.METADATA)) {
             throw new IOException("refused");
+        }
+        var changed = Stream.concat(from.voters().stream(), to.voters().stream())
+                .map(RaftMember::id)
+                .distinct()
+                .count();
+        if (2 * changed - from.voters().size() - to.voters().size() > 1) {
+            throw new AssertionError("more than one voter changes from " + from + " to " + to);
         }
         var expected = new RaftConfiguration(0, from.voters(), List.of(), from.learners(), Set.of());
         var goal = new RaftConfiguration(0, to.voters(), List.of(), to.learners(), to.standbys());
