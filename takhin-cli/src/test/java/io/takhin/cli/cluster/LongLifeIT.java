@@ -220,7 +220,7 @@ class LongLifeIT {
                     "ElectionRate$Group" -> 0;
             // The recent terms of both Raft groups, and the last removed nodes.
             case "LogPosition", "EntryChecksum" -> 4 * 512;
-            case "bytes of the largest snapshot" -> 20 * Math.min(512, 2 * ROUNDS * (ELECTIONS + 10L)) + 1000;
+            case "bytes of the largest snapshot" -> 20 * Math.min(512, 2L * ROUNDS * (ELECTIONS + 10L)) + 1000;
             case "bytes of small files" -> 100;
             case "bytes of records" -> 100_000 + 1000L * ROUNDS;
             // Each of the three shards of Kafka's coordinator removes cleared references after 10,000 new ones.

@@ -1,6 +1,5 @@
 package io.takhin.daemon.cluster.propose;
 
-import java.util.Objects;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.core.Outcome;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -104,7 +104,10 @@ public final class Peers implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for node " + peer.id(), e);
         } catch (ExecutionException e) {
-            throw new IOException("node " + peer.id() + " does not answer: " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+            throw new IOException(
+                    "node " + peer.id() + " does not answer: "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
         } catch (TimeoutException e) {
             throw new IOException("node " + peer.id() + " did not answer within " + WAIT_S + " s", e);
         }

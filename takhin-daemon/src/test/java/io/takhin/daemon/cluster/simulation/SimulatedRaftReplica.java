@@ -1,6 +1,5 @@
 package io.takhin.daemon.cluster.simulation;
 
-import java.util.stream.Stream;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.kafka.api.Leadership;
@@ -24,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link RaftProtocol} as the backend of its node sees it. */
