@@ -41,7 +41,7 @@ final class PeerChannel implements AutoCloseable {
      * The first bytes of a connection; the last byte is the protocol version. Raise it with every change of messages,
      * entries or snapshots that has no feature level.
      */
-    static final long PREFACE = 0x7461_6B68_696E_000AL;
+    static final long PREFACE = 0x7461_6B68_696E_000BL;
 
     /** Maximum size of a frame: twice that of an append request, and that of the largest answer. */
     @Limit(of = "Message between nodes", value = "it is not sent, and only its request fails")
