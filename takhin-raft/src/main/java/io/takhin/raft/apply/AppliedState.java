@@ -151,10 +151,10 @@ public final class AppliedState {
             }
             // If an installation failed half-way, the leader continues with log entries instead.
             abandonInstall();
-            var command = entry.duplicate();
+            int bytes = entry.remaining();
             var reply = EntryParts.isPart(entry) ? applyPart(at, entry) : applyWhole(at, entry.asReadOnlyBuffer());
-            advance(at, command);
-            bytesSinceSnapshot += command.remaining();
+            advance(at);
+            bytesSinceSnapshot += bytes;
             if (snapshotDeferred
                     || bytesSinceSnapshot >= limits.bytes
                     || nanoTime.getAsLong() - snapshotNanos >= limits.intervalNanos) {
@@ -178,8 +178,7 @@ public final class AppliedState {
         return parts.add(at, part).map(entry -> applyWhole(at, entry)).orElseGet(() -> new byte[0]);
     }
 
-    private void advance(LogPosition at, ByteBuffer command) {
-        snapshotter.applied(at, command);
+    private void advance(LogPosition at) {
         last = at;
         if (!parts.isPending(at)) {
             parts.close();
@@ -237,7 +236,7 @@ public final class AppliedState {
             if (sealed || at.index() <= included.index()) {
                 return false;
             }
-            advance(at, ByteBuffer.allocate(0));
+            advance(at);
             return true;
         } finally {
             lock.unlock();

@@ -169,6 +169,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
     @Override
     public void apply(LogEntryProto entry) {
         var content = entry.getStateMachineLogEntry();
+        snapshotter.committed(entry);
         var reply = apply(
                 new LogPosition(entry.getTerm(), entry.getIndex()),
                 content.getLogData().asReadOnlyByteBuffer());
@@ -201,7 +202,9 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        if (state.passed(new LogPosition(term, index))) {
+        var at = new LogPosition(term, index);
+        snapshotter.committed(at);
+        if (state.passed(at)) {
             appliedIndex.advance(index);
         }
     }

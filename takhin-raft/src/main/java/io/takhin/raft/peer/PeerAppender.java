@@ -331,7 +331,8 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         int count = request.getEntriesCount();
         // Opened first, because that may fail: from here on the connection fails the requests that count as sent.
         var connection = count == 0 ? rpc.heartbeatsTo(getFollowerId()).get() : entries.get();
-        var message = startsAtUnconfirmedEntry(request) ? SharedEntry.withPrevious(request, getRaftLog()) : request;
+        var message =
+                startsAtUnconfirmedEntry(request) ? SharedEntry.withPrevious(request, getRaftLog()::get) : request;
         var sent = track(request);
         int bytes = request.getSerializedSize();
         var _ = connection

@@ -4,7 +4,6 @@ import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +33,8 @@ public final class Snapshotter {
 
     /** Maximum number of {@link Snapshot#termStarts}, which is enough for 256 terms. */
     private static final int TERM_STARTS_MAX = 512;
+
+    private static final EntryChecksum NO_TERM = new EntryChecksum(LogPosition.START, 0);
 
     private final String group;
     private final SnapshotStore store;
@@ -91,20 +93,33 @@ public final class Snapshotter {
     }
 
     /**
-     * Records an applied entry if it is the first entry or the first command of its term. Called by one thread at a
-     * time.
-     *
-     * @param command empty for an entry without a command
+     * Records a committed command if it is the first one of its term. Called before the command is applied, by one
+     * thread.
      */
-    public void applied(LogPosition at, ByteBuffer command) {
-        var before = termStarts;
-        var last = before.isEmpty() ? null : before.getLast();
-        if (last == null || last.at().term() != at.term() || (last.checksum() == 0 && command.hasRemaining())) {
-            termStarts = Stream.concat(
-                            before.stream().skip(before.size() < TERM_STARTS_MAX ? 0 : 1),
-                            Stream.of(EntryChecksum.of(at, command)))
-                    .toList();
+    public void committed(LogEntryProto command) {
+        var last = lastTermStart();
+        if (last.at().index() < command.getIndex() && (last.at().term() != command.getTerm() || last.checksum() == 0)) {
+            add(EntryChecksum.of(command));
         }
+    }
+
+    /** Records a committed entry without a command if it is the first one of its term. Called by the same thread. */
+    public void committed(LogPosition at) {
+        var last = lastTermStart();
+        if (last.at().index() < at.index() && last.at().term() != at.term()) {
+            add(new EntryChecksum(at, 0));
+        }
+    }
+
+    private EntryChecksum lastTermStart() {
+        var starts = termStarts;
+        return starts.isEmpty() ? NO_TERM : starts.getLast();
+    }
+
+    private void add(EntryChecksum start) {
+        var before = termStarts;
+        termStarts = Stream.concat(before.stream().skip(before.size() < TERM_STARTS_MAX ? 0 : 1), Stream.of(start))
+                .toList();
     }
 
     /** The {@link Snapshot#termStarts} up to the last applied entry. */
