@@ -131,6 +131,11 @@ public final class BackupRestoreCommand implements Command {
                                 point.metadata().topicCount(),
                                 restored.bytes(),
                                 source.leftOut(input)));
+                if (!dryRun) {
+                    invocation.note(
+                            "this node is the only voter of a new cluster: restore on no other machine, but start"
+                                    + " the other nodes with empty directories, and add them with takhin add-voter");
+                }
             }
         }
     }

@@ -9,6 +9,7 @@ import io.takhin.daemon.app.directory.StandaloneFiles;
 import io.takhin.daemon.app.settings.DataGroups;
 import io.takhin.daemon.app.settings.RaftAddresses;
 import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,6 +82,16 @@ record RaftNodeConfig(Configuration configuration) {
                             + (configuration.node().clusterId().isEmpty()
                                     ? ""
                                     : " of cluster " + configuration.node().clusterId()));
+        }
+        if (identity.isPresent()
+                && raft.initialVoters().size() > 1
+                && voters.size() == 1
+                && NodeFiles.isOnlyNode(data)) {
+            LOG.atWarn()
+                    .addKeyValue("directory", data)
+                    .log("raft.initialVoters is ignored, because the data directory is a cluster of one node. If"
+                            + " each of these nodes was restored from a backup, they are separate clusters: keep"
+                            + " one, and add the others with empty directories by takhin add-voter");
         }
         return new RaftOptions(
                 id,

@@ -223,8 +223,13 @@ public final class DirectoryReset {
     private static TakhinException lastCopy(Path directory, String missing) {
         return TakhinException.of(
                         ErrorCode.REFUSED, directory + " may have the last copy of acknowledged records: " + missing)
-                .withHint("start the other nodes first; while one runs, --force keeps the files aside. To give up the"
-                        + " records, delete the directory yourself");
+                .withHint(
+                        NodeFiles.isOnlyNode(directory)
+                                ? "it is the only node of its cluster. To add it to another one, rename the directory"
+                                        + " and start the node with an empty one; takhin node restore-topic reads the"
+                                        + " records from the renamed directory"
+                                : "start the other nodes first; while one runs, --force keeps the files aside. To"
+                                        + " discard the records, delete the directory yourself");
     }
 
     /** Called before the directory is locked, which creates a file in it. */

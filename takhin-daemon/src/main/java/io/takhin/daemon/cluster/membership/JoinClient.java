@@ -150,8 +150,8 @@ public record JoinClient(
                         "the node at " + node.raft()
                                 + " belongs to another cluster, or was separated from this one by a recovery")
                 .withHint("check the address. To use that node here, stop it, run takhin node reset --force --data-dir"
-                        + " DIR, which keeps its records aside, and start it without takhin init and initial"
-                        + " voters");
+                        + " DIR, which keeps its records aside (if it is the only node of its cluster, rename"
+                        + " DIR instead), and start it without takhin init and initial voters");
     }
 
     private void checkStatus(NodeAddress node, NodeStatus status) {
